@@ -106,6 +106,8 @@ public static class GatewayEndpoints
     public static WebApplication UseOrleansMlTrust(this WebApplication app)
     {
         ArgumentNullException.ThrowIfNull(app);
+        // AccessMiddleware authorizes. Otherwise the framework adds its own middleware before routing, where it costs time and decides nothing.
+        ((IApplicationBuilder)app).Properties["__AuthorizationMiddlewareSet"] = true;
         app.UseMiddleware<FrontMiddleware>();
         // After it: routes are chosen by the path and the type that it leaves.
         PredictionOrigins.Use(app);

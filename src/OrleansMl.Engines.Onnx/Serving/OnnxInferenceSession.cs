@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -20,6 +19,7 @@ internal sealed class OnnxInferenceSession(
         LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL,
     };
     private readonly string[] _outputs = [.. signature.Outputs.Select(o => o.Name)];
+    private readonly NativeNames _names = new(signature);
     private readonly int _required = signature.Inputs.Count(input => !input.Optional);
 
     public ModelSignature Signature => signature;
@@ -84,34 +84,28 @@ internal sealed class OnnxInferenceSession(
     )
     {
         CheckNames(inputs, outputs);
-        var names = new string[inputs.Count];
-        var values = new OrtValue[inputs.Count];
-        var pins = new MemoryHandle[inputs.Count];
-        var made = 0;
+        var names = new nint[inputs.Count + outputs.Count];
+        using var call = new OnnxCall(inputs.Count, outputs.Count);
         try
         {
-            for (; made < inputs.Count; made++)
+            for (var i = 0; i < inputs.Count; i++)
             {
-                names[made] = inputs[made].Name;
-                values[made] = OnnxTensors.ToValue(inputs[made], out pins[made]);
+                names[i] = _names[inputs[i].Name];
+                call.SetInput(i, inputs[i]);
             }
-            using var results = session.Run(_options, names, values, outputs);
+            for (var i = 0; i < outputs.Count; i++)
+                names[inputs.Count + i] = _names[outputs[i]];
+
+            call.Run(session, _options, names);
+
             var tensors = new InferenceTensor[outputs.Count];
             for (var i = 0; i < tensors.Length; i++)
-                tensors[i] = OnnxTensors.ToTensor(outputs[i], results[i], maxOutputBytes, memory);
+                tensors[i] = call.ReadOutput(i, outputs[i], maxOutputBytes, memory);
             return tensors;
         }
         catch (OnnxRuntimeException e)
         {
             throw OnnxErrors.OfRun(e);
-        }
-        finally
-        {
-            for (var i = 0; i < made; i++)
-            {
-                values[i].Dispose();
-                pins[i].Dispose();
-            }
         }
     }
 

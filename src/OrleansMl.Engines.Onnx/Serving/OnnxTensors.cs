@@ -15,20 +15,31 @@ internal static class OnnxTensors
 
     /// <summary>
     /// A value over the tensor's own memory, which stays pinned by <paramref name="pin"/> and must not be written until
-    /// the value is disposed; texts are copied. The length is checked here, because native code reads by the shape.
+    /// the value is disposed; strings are copied.
     /// </summary>
     public static OrtValue ToValue(InferenceTensor tensor, out MemoryHandle pin)
+    {
+        var type = Check(tensor);
+        pin = default;
+        if (type is TensorElementType.String)
+            return ToTexts(tensor);
+
+        pin = tensor.Data.Pin();
+        return OverMemory(type, tensor, pin);
+    }
+
+    /// <summary>Returns an input's element type. The length of numbers is checked here, because native code reads by the shape.</summary>
+    public static TensorElementType Check(InferenceTensor tensor)
     {
         var type =
             OnnxDatatypes.TypeOf(tensor.Datatype)
             ?? throw new InvalidInputException(
                 $"input '{tensor.Name}': unknown datatype '{tensor.Datatype}', expected one of {OnnxDatatypes.All}."
             );
-        var elements = CountElements(tensor);
-        pin = default;
         if (type is TensorElementType.String)
-            return ToTexts(tensor, elements);
+            return type;
 
+        var elements = CountElements(tensor);
         var expected = checked(elements * TensorDatatypes.SizeOf(tensor.Datatype)!.Value);
         if (tensor.Data.Length != expected)
             throw new InvalidInputException(
@@ -39,8 +50,7 @@ internal static class OnnxTensors
             && tensor.Data.Span.ContainsAnyExceptInRange((byte)0, (byte)1)
         )
             throw new InvalidInputException($"input '{tensor.Name}': a BOOL byte must be 0 or 1.");
-        pin = tensor.Data.Pin();
-        return OverMemory(type, tensor, pin);
+        return type;
     }
 
     private static unsafe OrtValue OverMemory(
@@ -66,7 +76,7 @@ internal static class OnnxTensors
         }
     }
 
-    /// <summary>A copy of a value's elements as the wire has them, in rented memory where there is some.</summary>
+    /// <summary>Copies a value's elements in their wire format, into rented memory if there is any.</summary>
     public static InferenceTensor ToTensor(
         string name,
         OrtValue value,
@@ -74,33 +84,51 @@ internal static class OnnxTensors
         TensorMemory? memory
     )
     {
-        var info = value.GetTensorTypeAndShape();
+        var tensor = ToTensor(name, OnnxNativeApi.HandleOf(value), maxBytes, memory);
+        GC.KeepAlive(value);
+        return tensor;
+    }
+
+    /// <summary>Copies a native value's elements in their wire format, into rented memory if there is any.</summary>
+    public static InferenceTensor ToTensor(
+        string name,
+        nint value,
+        long maxBytes,
+        TensorMemory? memory
+    )
+    {
+        var (type, shape) = OnnxNativeApi.Describe(value);
         var datatype =
-            OnnxDatatypes.NameOf(info.ElementDataType)
+            OnnxDatatypes.NameOf(type)
             ?? throw new InvalidInputException(
-                $"output '{name}' has elements of type {info.ElementDataType}, expected one of {OnnxDatatypes.All}."
+                $"output '{name}' has elements of type {type}, expected one of {OnnxDatatypes.All}."
             );
-        var data = info.IsString
-            ? FromTexts(name, value, info.ElementCount, maxBytes, memory)
-            : Copy(
-                name,
-                value,
-                checked(info.ElementCount * TensorDatatypes.SizeOf(datatype)!.Value),
-                maxBytes,
-                memory
-            );
+        var elements = 1L;
+        foreach (var dimension in shape)
+            elements = checked(elements * dimension);
+
+        var data =
+            type is TensorElementType.String
+                ? FromTexts(name, value, elements, maxBytes, memory)
+                : Copy(
+                    name,
+                    value,
+                    checked(elements * TensorDatatypes.SizeOf(datatype)!.Value),
+                    maxBytes,
+                    memory
+                );
         return new InferenceTensor
         {
             Name = name,
             Datatype = datatype,
-            Shape = info.Shape,
+            Shape = shape,
             Data = data,
         };
     }
 
     private static ReadOnlyMemory<byte> Copy(
         string name,
-        OrtValue value,
+        nint value,
         long size,
         long maxBytes,
         TensorMemory? memory
@@ -111,7 +139,7 @@ internal static class OnnxTensors
         if (size == 0)
             return default;
         var data = Rent((int)size, memory);
-        value.GetTensorMutableRawData().CopyTo(data.Span);
+        OnnxNativeApi.DataOf(value, data.Length).CopyTo(data.Span);
         return data;
     }
 
@@ -131,8 +159,9 @@ internal static class OnnxTensors
     private static long CountElements(InferenceTensor tensor)
     {
         var elements = 1L;
-        foreach (var dimension in tensor.Shape)
+        for (var i = 0; i < tensor.Shape.Count; i++)
         {
+            var dimension = tensor.Shape[i];
             if (dimension < 0 || (dimension > 0 && elements > int.MaxValue / dimension))
                 throw new InvalidInputException(
                     $"input '{tensor.Name}': the shape [{string.Join(", ", tensor.Shape)}] is invalid. A tensor must have dimensions of 0 or more, and can hold at most {int.MaxValue:N0} elements."
@@ -142,8 +171,10 @@ internal static class OnnxTensors
         return elements;
     }
 
-    private static OrtValue ToTexts(InferenceTensor tensor, long elements)
+    /// <summary>Copies a tensor of strings into a new value.</summary>
+    public static OrtValue ToTexts(InferenceTensor tensor)
     {
+        var elements = CountElements(tensor);
         var data = tensor.Data.Span;
         // Checked before anything is allocated: a shape alone could ask for two billion texts.
         if (data.Length < elements * LengthBytes)
@@ -184,7 +215,7 @@ internal static class OnnxTensors
 
     private static ReadOnlyMemory<byte> FromTexts(
         string name,
-        OrtValue value,
+        nint value,
         long elements,
         long maxBytes,
         TensorMemory? memory
@@ -193,17 +224,18 @@ internal static class OnnxTensors
         var size = 0L;
         for (var i = 0; i < elements; i++)
         {
-            size += LengthBytes + value.GetStringElementAsSpan(i).Length;
+            size += LengthBytes + OnnxNativeApi.StringLength(value, i);
             CheckSize(name, size, maxBytes);
         }
         var data = Rent((int)size, memory);
         var rest = data.Span;
         for (var i = 0; i < elements; i++)
         {
-            var text = value.GetStringElementAsSpan(i);
-            BinaryPrimitives.WriteUInt32LittleEndian(rest, (uint)text.Length);
-            text.CopyTo(rest[LengthBytes..]);
-            rest = rest[(LengthBytes + text.Length)..];
+            var length = (int)OnnxNativeApi.StringLength(value, i);
+            BinaryPrimitives.WriteUInt32LittleEndian(rest, (uint)length);
+            if (length > 0)
+                OnnxNativeApi.CopyString(value, i, rest.Slice(LengthBytes, length));
+            rest = rest[(LengthBytes + length)..];
         }
         return data;
     }

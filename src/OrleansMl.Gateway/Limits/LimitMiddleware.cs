@@ -25,7 +25,7 @@ internal sealed class LimitMiddleware(
 
     public Task InvokeAsync(HttpContext context)
     {
-        if (context.Features.Get<Caller>() is not { } caller)
+        if (context.Feature<Caller>() is not { } caller)
         {
             strangers.Require(context);
             return next(context);

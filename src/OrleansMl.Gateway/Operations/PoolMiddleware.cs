@@ -12,8 +12,8 @@ internal sealed class PoolMiddleware(RequestDelegate next)
     private readonly Func<HttpContext, Task> _next = context => next(context);
 
     public Task InvokeAsync(HttpContext context) =>
-        context.GetEndpoint()?.Metadata.GetMetadata<QuickEndpoint>() is not null
-        || context.Features.Get<ISocketTimes>() is null
+        context.RoutedEndpoint()?.Metadata.GetMetadata<QuickEndpoint>() is not null
+        || context.Feature<ISocketTimes>() is null
             ? next(context)
             : PoolContext.RunAsync(_next, context);
 }

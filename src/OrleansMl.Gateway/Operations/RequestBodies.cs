@@ -19,7 +19,7 @@ internal static class RequestBodies
     /// </summary>
     public static void LiftServerLimit(HttpContext context)
     {
-        var feature = context.Features.Get<IHttpMaxRequestBodySizeFeature>();
+        var feature = context.Feature<IHttpMaxRequestBodySizeFeature>();
         if (feature is { IsReadOnly: false })
             feature.MaxRequestBodySize = null;
     }

@@ -52,7 +52,8 @@ internal static class InferenceBody
         var reader = request.BodyReader;
         while (true)
         {
-            var result = await reader.ReadAsync(context.RequestAborted);
+            if (!reader.TryRead(out var result))
+                result = await reader.ReadAsync(context.RequestAborted);
             var part = result.Buffer;
             if (part.Length > limit - length)
             {

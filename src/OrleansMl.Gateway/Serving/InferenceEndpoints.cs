@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts.Models;
@@ -79,18 +80,31 @@ internal static class InferenceEndpoints
         v2.MapGet("/models/{model}/versions/{version}/ready", ModelReadyAsync)
             .WithName("getModelVersionReady")
             .WithSummary("Check whether a version is loaded; the request triggers loading");
+        MapInference(v2);
+    }
+
+    private static void MapInference(IEndpointRouteBuilder v2)
+    {
+        // As parameters, services would cost each request a scope of its own.
+        var services = v2.ServiceProvider;
+        var service = new Lazy<InferenceService>(
+            services.GetRequiredService<InferenceService>,
+            LazyThreadSafetyMode.PublicationOnly
+        );
+        var options = services.GetRequiredService<IOptions<GatewayOptions>>();
+
         var infer = v2.MapPost(
                 "/models/{model}/infer",
-                (
-                    string model,
-                    InferenceService service,
-                    IOptions<GatewayOptions> options,
-                    HttpContext context
-                ) => InferAsync(model, "", service, options, context)
+                (string model, HttpContext context) =>
+                    InferAsync(model, "", service.Value, options, context)
             )
             .WithName("inferModel")
             .WithSummary("Run the champion version, or the newest version if there is no champion");
-        var inferVersion = v2.MapPost("/models/{model}/versions/{version}/infer", InferAsync)
+        var inferVersion = v2.MapPost(
+                "/models/{model}/versions/{version}/infer",
+                (string model, string version, HttpContext context) =>
+                    InferAsync(model, version, service.Value, options, context)
+            )
             .WithName("inferModelVersion")
             .WithSummary("Run a version, by number, alias or 'latest'");
         foreach (var route in new[] { infer, inferVersion })

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Gateway.Serving.Json;
@@ -33,7 +34,7 @@ internal static class InferenceResponder
     )
     {
         var json = new PooledBufferWriter(FirstBuffer);
-        IReadOnlyList<ReadOnlyMemory<byte>>? binary;
+        List<ReadOnlyMemory<byte>>? binary;
         try
         {
             binary = InferenceResponseWriter.Write(
@@ -53,10 +54,9 @@ internal static class InferenceResponder
         }
         var http = context.Response;
         long length = json.Written.Length;
-        http.ContentType = Json;
+        http.ContentType = binary is null ? Json : OctetStream;
         if (binary is not null)
         {
-            http.ContentType = OctetStream;
             http.Headers[HeaderLength] = json.Written.Length.ToString();
             foreach (var part in binary)
                 length += part.Length;
@@ -70,9 +70,10 @@ internal static class InferenceResponder
         http.ContentLength = length;
         if (length > Piece)
             return SendPiecesAsync(context, json, binary, response);
-        http.BodyWriter.Write(json.Written.Span);
-        foreach (var part in binary ?? [])
-            http.BodyWriter.Write(part.Span);
+        var body = http.BodyWriter;
+        body.Write(json.Written.Span);
+        foreach (var part in CollectionsMarshal.AsSpan(binary))
+            body.Write(part.Span);
         json.Dispose();
         response.Release();
         // The end of the request flushes: once, with the headers.

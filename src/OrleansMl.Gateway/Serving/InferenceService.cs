@@ -56,6 +56,7 @@ internal sealed class InferenceService(
         HttpContext context
     )
     {
+        var aborted = context.RequestAborted;
         var memory = new TensorMemory();
         ParsedInferenceRequest? parsed = null;
         InferenceResponse response;
@@ -75,12 +76,8 @@ internal sealed class InferenceService(
                 parsed = InferenceRequestReader.Read(json.Span, body[json.Length..], memory);
             var route = await RouteAsync(model, reference, context);
             var version = route.Version;
-            parsed ??= RawInferenceRequest.Make(
-                body,
-                await signatures.GetAsync(version, context.RequestAborted),
-                memory
-            );
-            var signature = await signatures.GetAsync(version, context.RequestAborted);
+            var signature = await signatures.GetAsync(version, aborted);
+            parsed ??= RawInferenceRequest.Make(body, signature, memory);
             if (head != 0 && NumberTypes.Differ(parsed.Request.Inputs, signature))
                 parsed = InferenceRequestReader.Read(
                     json.Span,
@@ -90,17 +87,17 @@ internal sealed class InferenceService(
                 );
             if (parsed.Missing.Count > 0)
                 TensorElements.CheckMissing(signature, parsed.Missing);
-            labels = await LabelsAsync(version, parsed.Outputs, context.RequestAborted);
+            labels = await LabelsAsync(version, parsed.Outputs, aborted);
             await limits.ChargeAsync(context, route, parsed.Request, body.Length);
             isRunning = true;
-            response = await PredictAsync(route, parsed.Request, context, context.RequestAborted);
+            response = await PredictAsync(route, parsed.Request, context, aborted);
             Name(route, parsed.Request, response, context);
             // Who began a sequence before its model moved on has the labels of its version.
             if (response.Version != version.Version)
                 labels = await LabelsAsync(
                     new ModelVersionId(version.Name, response.Version),
                     parsed.Outputs,
-                    context.RequestAborted
+                    aborted
                 );
         }
         // What was refused nobody reads any more. Of a request that was given up a batch may still read: its memory is left to the
@@ -317,17 +314,26 @@ internal sealed class InferenceService(
     }
 
     // Only classes need labels; most requests ask for none and need no signature.
-    private async ValueTask<IReadOnlyList<string>> LabelsAsync(
+    private ValueTask<IReadOnlyList<string>> LabelsAsync(
         ModelVersionId version,
         IReadOnlyList<RequestedOutput> outputs,
         CancellationToken cancellationToken
     )
     {
-        var asked = false;
         for (var i = 0; i < outputs.Count; i++)
-            asked |= outputs[i].Classes > 0;
-        if (!asked)
-            return [];
+        {
+            if (outputs[i].Classes > 0)
+                return ReadLabelsAsync(version, outputs, cancellationToken);
+        }
+        return new([]);
+    }
+
+    private async ValueTask<IReadOnlyList<string>> ReadLabelsAsync(
+        ModelVersionId version,
+        IReadOnlyList<RequestedOutput> outputs,
+        CancellationToken cancellationToken
+    )
+    {
         var signature = await signatures.GetAsync(version, cancellationToken);
         foreach (var output in outputs.Where(output => output.Classes > 0))
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
@@ -7,7 +8,7 @@ namespace OrleansMl.Gateway.Serving;
 internal static class ParameterReading
 {
     /// <summary>Enters the object that comes next; false for null.</summary>
-    public static bool Enter(ref Utf8JsonReader reader, string where)
+    public static bool Enter(ref Utf8JsonReader reader, in JsonPlace where)
     {
         reader.Read();
         return reader.TokenType switch
@@ -21,7 +22,7 @@ internal static class ParameterReading
     }
 
     /// <summary>Reads true or false; null counts as not said.</summary>
-    public static bool? Flag(ref Utf8JsonReader reader, string where, string name)
+    public static bool? Flag(ref Utf8JsonReader reader, in JsonPlace where, string name)
     {
         reader.Read();
         return reader.TokenType switch
@@ -36,7 +37,12 @@ internal static class ParameterReading
     }
 
     /// <summary>Reads a whole number from 0.</summary>
-    public static long Integer(ref Utf8JsonReader reader, string where, string name, long most)
+    public static long Integer(
+        ref Utf8JsonReader reader,
+        in JsonPlace where,
+        string name,
+        long most
+    )
     {
         reader.Read();
         return

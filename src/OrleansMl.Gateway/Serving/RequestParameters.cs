@@ -10,7 +10,7 @@ namespace OrleansMl.Gateway.Serving;
 /// <param name="IsOutputBinary"><c>binary_data_output</c>: outputs that do not say otherwise come in binary.</param>
 internal sealed record RequestParameters(InferenceParameters Inference, bool IsOutputBinary)
 {
-    private const string Where = "the request";
+    private static readonly JsonPlace Where = new("the request");
 
     /// <summary>The longest sequence id, in characters: one becomes a grain's key.</summary>
     public const int MaxSequenceIdLength = 256;
@@ -86,7 +86,7 @@ internal sealed record RequestParameters(InferenceParameters Inference, bool IsO
             return number == 0 ? null : number.ToString();
         }
         var text = ahead.TokenType is JsonTokenType.String or JsonTokenType.Null
-            ? InferenceRequestReader.ReadText(ref reader, "sequence_id")
+            ? InferenceRequestReader.ReadText(ref reader, new("sequence_id"))
             : throw Refused();
         return text switch
         {

@@ -45,7 +45,7 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
         if (!_duration.Enabled)
             return;
         var outcome = OutcomeOf(context, error);
-        if (context.Features.Get<ServedCall>() is { } call)
+        if (context.Feature<ServedCall>() is { } call)
             call.End(version, outcome);
         else
             Record(version, started, time.GetTimestamp(), outcome);

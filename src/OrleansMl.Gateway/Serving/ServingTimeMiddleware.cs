@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving;
 
@@ -23,11 +24,14 @@ internal sealed class ServingTimeMiddleware
 
     public Task InvokeAsync(HttpContext context)
     {
-        if (_metrics.IsOn && context.GetEndpoint()?.Metadata.GetMetadata<ServedCall>() is not null)
+        if (
+            _metrics.IsOn
+            && context.RoutedEndpoint()?.Metadata.GetMetadata<ServedCall>() is not null
+        )
         {
-            var socket = context.Features.Get<ISocketTimes>();
+            var socket = context.Feature<ISocketTimes>();
             var call = new ServedCall(_metrics.Start(socket?.SinceArrival ?? default), socket);
-            context.Features.Set(call);
+            context.SetFeature(call);
             // The server flushes the answer after everything here is back.
             context.Response.OnCompleted(_completed, call);
         }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
 
@@ -11,7 +12,7 @@ internal readonly record struct TensorParameters(int Classes, bool? IsBinary, lo
 {
     /// <summary>Reads the object that comes next, or null.</summary>
     /// <exception cref="InvalidInputException">A parameter has another type or value than it must.</exception>
-    public static TensorParameters Read(ref Utf8JsonReader reader, string where)
+    public static TensorParameters Read(ref Utf8JsonReader reader, in JsonPlace where)
     {
         var read = default(TensorParameters);
         if (!ParameterReading.Enter(ref reader, where))

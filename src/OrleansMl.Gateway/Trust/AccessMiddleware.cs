@@ -20,7 +20,7 @@ internal sealed class AccessMiddleware(
 {
     public Task InvokeAsync(HttpContext context)
     {
-        var endpoint = context.GetEndpoint();
+        var endpoint = context.RoutedEndpoint();
         var need = endpoint?.Metadata.GetMetadata<AccessRequirement>();
         if (IsOpen(context, endpoint, need))
             return next(context);
@@ -38,10 +38,10 @@ internal sealed class AccessMiddleware(
 
     private Task AuthorizeAsync(HttpContext context, Caller caller)
     {
-        context.Features.Set(caller);
+        context.SetFeature(caller);
 
         // Routing's own endpoints, which return 405 and 415, have no route and no rule.
-        if (context.GetEndpoint() is not RouteEndpoint endpoint)
+        if (context.RoutedEndpoint() is not RouteEndpoint endpoint)
             return next(context);
 
         var route = RouteRule.Of(endpoint);

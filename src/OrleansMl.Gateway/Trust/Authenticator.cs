@@ -63,7 +63,7 @@ internal sealed class Authenticator(
         await SessionsOf(context)!.ReadAsync(context) ?? WithoutCredentials(context);
 
     private static ISessionReader? SessionsOf(HttpContext context) =>
-        context.GetEndpoint()?.Metadata.GetMetadata<ISessionReader>();
+        context.RoutedEndpoint()?.Metadata.GetMetadata<ISessionReader>();
 
     private Caller WithoutCredentials(HttpContext context)
     {

@@ -47,7 +47,7 @@ internal sealed class Caller(AccessGrant grant, string? keyId = null)
     public LimitedSubject? Limits { get; init; }
 
     /// <summary>Returns a request's caller; the local caller if nothing authenticated the request, as on open routes.</summary>
-    public static Caller Of(HttpContext context) => context.Features.Get<Caller>() ?? Local;
+    public static Caller Of(HttpContext context) => context.Feature<Caller>() ?? Local;
 
     /// <summary>Returns the name of a request's caller.</summary>
     public static string Name(HttpContext context) => Of(context).Id;

@@ -81,7 +81,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         CancellationToken cancellationToken
     )
     {
-        var model = await EnterForRequestAsync(version, cancellationToken);
+        var model = TryEnter(version) ?? await LoadForRequestAsync(version, cancellationToken);
         try
         {
             var inputs = TensorValidation.Check(version, model.Signature, request);
@@ -202,7 +202,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     }
 
     // Counts a load failure as a failed request, since no batcher exists yet to record it.
-    private async ValueTask<LoadedModel> EnterForRequestAsync(
+    private async Task<LoadedModel> LoadForRequestAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
@@ -210,7 +210,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
         var started = _time.GetTimestamp();
         try
         {
-            return await EnterAsync(version, cancellationToken);
+            return await LoadAndEnterAsync(version, cancellationToken);
         }
         catch (UnavailableException)
         {
@@ -223,13 +223,19 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     private ValueTask<LoadedModel> EnterAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
-    )
+    ) =>
+        TryEnter(version) is { } model
+            ? new(model)
+            : new(LoadAndEnterAsync(version, cancellationToken));
+
+    /// <summary>Acquires a reference to the model; null if it is not loaded.</summary>
+    private LoadedModel? TryEnter(ModelVersionId version)
     {
         if (!_warm.TryGetValue(version, out var model) || !model.TryEnter())
-            return new(LoadAndEnterAsync(version, cancellationToken));
+            return null;
 
         model.UsedAt = _time.GetTimestamp();
-        return new(model);
+        return model;
     }
 
     private async Task<LoadedModel> LoadAndEnterAsync(

@@ -75,7 +75,7 @@ internal static class InferenceRequestReader
             }
             else if (reader.ValueTextEquals("id"u8))
             {
-                id = ReadText(ref reader, "id");
+                id = ReadText(ref reader, new("id"));
             }
             else if (reader.ValueTextEquals("parameters"u8))
             {
@@ -125,7 +125,7 @@ internal static class InferenceRequestReader
         ref List<MissingElement>? missing
     )
     {
-        EnterArray(ref cursor.Reader, "inputs");
+        EnterArray(ref cursor.Reader, new("inputs"));
         var inputs = new List<InferenceTensor>(4);
         while (cursor.Reader.Read() && cursor.Reader.TokenType != JsonTokenType.EndArray)
         {
@@ -147,7 +147,7 @@ internal static class InferenceRequestReader
 
     private static List<RequestedOutput> ReadOutputs(ref Utf8JsonReader reader)
     {
-        EnterArray(ref reader, "outputs");
+        EnterArray(ref reader, new("outputs"));
         var outputs = new List<RequestedOutput>(4);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
@@ -160,9 +160,9 @@ internal static class InferenceRequestReader
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
                 if (reader.ValueTextEquals("name"u8))
-                    name = ReadText(ref reader, $"outputs[{outputs.Count}].name");
+                    name = ReadText(ref reader, new("outputs", outputs.Count, ".name"));
                 else if (reader.ValueTextEquals("parameters"u8))
-                    parameters = TensorParameters.Read(ref reader, $"outputs[{outputs.Count}]");
+                    parameters = TensorParameters.Read(ref reader, new("outputs", outputs.Count));
                 else
                     reader.Skip();
             }
@@ -178,7 +178,7 @@ internal static class InferenceRequestReader
     }
 
     /// <summary>Reads a text or null.</summary>
-    public static string? ReadText(ref Utf8JsonReader reader, string where)
+    public static string? ReadText(ref Utf8JsonReader reader, in JsonPlace where)
     {
         reader.Read();
         if (reader.TokenType == JsonTokenType.Null)
@@ -196,7 +196,7 @@ internal static class InferenceRequestReader
     }
 
     /// <summary>Reads the beginning of an array.</summary>
-    public static void EnterArray(ref Utf8JsonReader reader, string where)
+    public static void EnterArray(ref Utf8JsonReader reader, in JsonPlace where)
     {
         reader.Read();
         if (reader.TokenType != JsonTokenType.StartArray)

@@ -9,6 +9,21 @@ internal static class InferenceResponseWriter
 {
     private static readonly JsonWriterOptions Options = new() { SkipValidation = true };
 
+    // The writer scans any other name for characters to escape, each time.
+    private static readonly JsonEncodedText ModelNameKey = JsonEncodedText.Encode("model_name");
+    private static readonly JsonEncodedText ModelVersionKey = JsonEncodedText.Encode(
+        "model_version"
+    );
+    private static readonly JsonEncodedText OutputsKey = JsonEncodedText.Encode("outputs");
+    private static readonly JsonEncodedText NameKey = JsonEncodedText.Encode("name");
+    private static readonly JsonEncodedText DatatypeKey = JsonEncodedText.Encode("datatype");
+    private static readonly JsonEncodedText ShapeKey = JsonEncodedText.Encode("shape");
+    private static readonly JsonEncodedText ParametersKey = JsonEncodedText.Encode("parameters");
+    private static readonly JsonEncodedText BinaryDataSizeKey = JsonEncodedText.Encode(
+        "binary_data_size"
+    );
+    private static readonly JsonEncodedText DataKey = JsonEncodedText.Encode("data");
+
     // Writing is of one piece on one thread, and a writer keeps nothing of what it wrote before.
     [ThreadStatic]
     private static Utf8JsonWriter? _writer;
@@ -21,7 +36,7 @@ internal static class InferenceResponseWriter
     /// <param name="id">The request's.</param>
     /// <param name="isBinary">Whether outputs come in binary that do not say otherwise.</param>
     /// <returns>The bytes of the binary outputs, in the order of the JSON; null when there are none.</returns>
-    public static IReadOnlyList<ReadOnlyMemory<byte>>? Write(
+    public static List<ReadOnlyMemory<byte>>? Write(
         IBufferWriter<byte> target,
         InferenceResponse response,
         IReadOnlyList<RequestedOutput> requested,
@@ -34,19 +49,20 @@ internal static class InferenceResponseWriter
         writer.Reset(target);
         List<ReadOnlyMemory<byte>>? binary = null;
         writer.WriteStartObject();
-        writer.WriteString("model_name"u8, response.Model);
+        writer.WriteString(ModelNameKey, response.Model);
         WriteVersion(writer, response.Version);
         if ((id ?? response.Id) is { } text)
             writer.WriteString("id"u8, text);
         if (response.FeatureSnapshot is { } snapshot)
         {
-            writer.WriteStartObject("parameters"u8);
+            writer.WriteStartObject(ParametersKey);
             writer.WriteNumber("feature_snapshot"u8, snapshot);
             writer.WriteEndObject();
         }
-        writer.WriteStartArray("outputs"u8);
-        foreach (var output in response.Outputs)
+        writer.WriteStartArray(OutputsKey);
+        for (var i = 0; i < response.Outputs.Count; i++)
         {
+            var output = response.Outputs[i];
             var wanted = Find(requested, output.Name);
             var tensor =
                 wanted.Classes > 0 ? TopClasses.Of(output, wanted.Classes, labels) : output;
@@ -80,14 +96,14 @@ internal static class InferenceResponseWriter
     {
         Span<byte> digits = stackalloc byte[11];
         version.TryFormat(digits, out var length);
-        writer.WriteString("model_version"u8, digits[..length]);
+        writer.WriteString(ModelVersionKey, digits[..length]);
     }
 
     private static void WriteBinary(Utf8JsonWriter writer, InferenceTensor tensor)
     {
         WriteHead(writer, tensor);
-        writer.WriteStartObject("parameters"u8);
-        writer.WriteNumber("binary_data_size"u8, tensor.Data.Length);
+        writer.WriteStartObject(ParametersKey);
+        writer.WriteNumber(BinaryDataSizeKey, tensor.Data.Length);
         writer.WriteEndObject();
         writer.WriteEndObject();
     }
@@ -95,7 +111,7 @@ internal static class InferenceResponseWriter
     private static void WriteTensor(Utf8JsonWriter writer, InferenceTensor tensor)
     {
         WriteHead(writer, tensor);
-        writer.WriteStartArray("data"u8);
+        writer.WriteStartArray(DataKey);
         var cursor = new TensorCursor(tensor);
         while (!cursor.AtEnd)
             cursor.WriteNext(writer);
@@ -106,9 +122,9 @@ internal static class InferenceResponseWriter
     private static void WriteHead(Utf8JsonWriter writer, InferenceTensor tensor)
     {
         writer.WriteStartObject();
-        writer.WriteString("name"u8, tensor.Name);
-        writer.WriteString("datatype"u8, tensor.Datatype);
-        writer.WriteStartArray("shape"u8);
+        writer.WriteString(NameKey, tensor.Name);
+        writer.WriteString(DatatypeKey, tensor.Datatype);
+        writer.WriteStartArray(ShapeKey);
         for (var i = 0; i < tensor.Shape.Count; i++)
             writer.WriteNumberValue(tensor.Shape[i]);
         writer.WriteEndArray();

@@ -56,11 +56,14 @@ internal static class InputTensorReader
             }
             else if (reader.ValueTextEquals("name"u8))
             {
-                name = InferenceRequestReader.ReadText(ref reader, $"inputs[{index}].name");
+                name = InferenceRequestReader.ReadText(ref reader, new("inputs", index, ".name"));
             }
             else if (reader.ValueTextEquals("datatype"u8))
             {
-                datatype = InferenceRequestReader.ReadText(ref reader, $"inputs[{index}].datatype");
+                datatype = InferenceRequestReader.ReadText(
+                    ref reader,
+                    new("inputs", index, ".datatype")
+                );
             }
             else if (reader.ValueTextEquals("shape"u8))
             {
@@ -68,7 +71,7 @@ internal static class InputTensorReader
             }
             else if (reader.ValueTextEquals("parameters"u8))
             {
-                binarySize = TensorParameters.Read(ref reader, $"inputs[{index}]").BinarySize;
+                binarySize = TensorParameters.Read(ref reader, new("inputs", index)).BinarySize;
             }
             else
             {
@@ -105,7 +108,7 @@ internal static class InputTensorReader
 
     private static long[] ReadShape(ref Utf8JsonReader reader, int index)
     {
-        InferenceRequestReader.EnterArray(ref reader, $"inputs[{index}].shape");
+        InferenceRequestReader.EnterArray(ref reader, new("inputs", index, ".shape"));
         Span<long> shape = stackalloc long[InferenceRequestReader.MaxRank];
         var rank = 0;
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)

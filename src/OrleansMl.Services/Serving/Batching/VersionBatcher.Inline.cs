@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Services.Serving.Batching;
@@ -6,7 +7,7 @@ namespace OrleansMl.Services.Serving.Batching;
 /// <content>Runs a request immediately on the caller's thread.</content>
 internal sealed partial class VersionBatcher
 {
-    private bool TryBeginInline(int rows, long volume, bool isDedicated)
+    private bool TryBeginInline(int rows, IReadOnlyList<InferenceTensor> inputs, bool isDedicated)
     {
         lock (_gate)
         {
@@ -22,7 +23,11 @@ internal sealed partial class VersionBatcher
 
             // Use the measured cost if there is one; otherwise the estimate from loading, which only measured single rows.
             var cost = _costs.Of(rows);
-            if (cost > 0 ? cost > maxTicks : volume > maxVolume)
+            if (
+                cost > 0
+                    ? cost > maxTicks
+                    : InferenceVolume.Of(_session.Signature, inputs) > maxVolume
+            )
                 return false;
 
             // A run that is faster than a hand-off gains nothing from batching, so it runs inline regardless of other requests.

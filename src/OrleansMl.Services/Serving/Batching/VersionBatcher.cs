@@ -119,10 +119,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         var burst = RequestBurst.Current;
         if (burst is not null && !ShouldJoinBurst(rows, isDedicated))
             burst = null;
-        if (
-            burst is null
-            && TryBeginInline(rows, InferenceVolume.Of(_session.Signature, inputs), isDedicated)
-        )
+        if (burst is null && TryBeginInline(rows, inputs, isDedicated))
             return new(RunInline(inputs, outputs, rows, arrived));
 
         var call = new BatchedCall(

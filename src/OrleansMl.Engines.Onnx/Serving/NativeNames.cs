@@ -1,0 +1,26 @@
+using System.Collections.Frozen;
+using System.Runtime.InteropServices;
+using System.Text;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Engines.Onnx.Serving;
+
+/// <summary>The names of a model's inputs and outputs as null-terminated UTF-8, encoded once.</summary>
+internal sealed class NativeNames(ModelSignature signature)
+{
+    private readonly FrozenDictionary<string, byte[]> _names = signature
+        .Inputs.Concat(signature.Outputs)
+        .Select(tensor => tensor.Name)
+        .Distinct(StringComparer.Ordinal)
+        .ToFrozenDictionary(name => name, Encode, StringComparer.Ordinal);
+
+    /// <summary>Returns a pointer that is valid while this object is reachable.</summary>
+    public nint this[string name] => Marshal.UnsafeAddrOfPinnedArrayElement(_names[name], 0);
+
+    private static byte[] Encode(string name)
+    {
+        var bytes = GC.AllocateArray<byte>(Encoding.UTF8.GetByteCount(name) + 1, pinned: true);
+        Encoding.UTF8.GetBytes(name, bytes);
+        return bytes;
+    }
+}
