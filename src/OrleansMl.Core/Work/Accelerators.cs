@@ -33,8 +33,15 @@ public static class Accelerators
     internal static bool Accepts(PooledWork work, string slotKind) =>
         Accepts(work.Accelerator, work.Or, slotKind);
 
-    /// <summary>Returns whether slots of a kind satisfy a request for an accelerator or for an alternative kind of slots.</summary>
-    internal static bool Accepts(string accelerator, string? alternative, string slotKind)
+    /// <summary>Returns the kinds of slots that satisfy a request for an accelerator or for an alternative kind of slots.</summary>
+    internal static IReadOnlyList<string> KindsFor(string accelerator, string? alternative) =>
+        [
+            .. ((string[])[accelerator, alternative ?? accelerator, Cpu, Cuda])
+                .Distinct()
+                .Where(kind => Accepts(accelerator, alternative, kind)),
+        ];
+
+    private static bool Accepts(string accelerator, string? alternative, string slotKind)
     {
         if (slotKind == accelerator)
             return true;

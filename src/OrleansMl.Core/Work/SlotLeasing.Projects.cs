@@ -30,7 +30,13 @@ public sealed partial class SlotLeasing
         // A pool that was just activated knows no slots until the first report arrives.
         if (_silos.Count == 0 || !_tickets.TryGetValue(work, out var ticket))
             return null;
-        return WaitingReasons.Find(_queue[ticket], [.. LiveSlots(now)], CountSlots());
+
+        // Slots of other kinds matter only as evidence that a required silo is in the cluster.
+        var queued = _queue[ticket];
+        var kinds = queued.OnSilo is null
+            ? Accelerators.KindsFor(queued.Accelerator, queued.Or)
+            : null;
+        return WaitingReasons.Find(queued, Sort(LiveSlots(now, kinds)), CountSlots());
     }
 
     /// <summary>Returns the demand for an accelerator, whether or not any silo has it. Tasks that request <c>auto</c> count for both.</summary>

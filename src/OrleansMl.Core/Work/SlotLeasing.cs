@@ -14,7 +14,7 @@ public sealed partial class SlotLeasing
     private readonly Dictionary<WorkKey, long> _tickets = [];
     private readonly Dictionary<WorkKey, QueuedWork> _interrupted = [];
 
-    // How many queued tasks request each pair of slot kinds. It saves a pass over the queue for every kind that no task wants.
+    // How many queued tasks request each pair of slot kinds. Slots of all other kinds are skipped.
     private readonly Dictionary<(string Accelerator, string? Or), int> _requests = [];
     private readonly HashSet<string> _leased = [];
     private readonly Dictionary<WorkKey, SlotLease> _leasesByWork = [];
@@ -224,12 +224,19 @@ public sealed partial class SlotLeasing
     public IReadOnlyList<SlotLease> Grant(DateTimeOffset now)
     {
         MeterUsage(now);
-        if (!HasRequestedFreeSlot(now))
+        List<string> requested =
+        [
+            .. _requests
+                .Keys.SelectMany(request => Accelerators.KindsFor(request.Accelerator, request.Or))
+                .Distinct(),
+        ];
+        var candidates = LiveSlots(now, requested).Where(slot => slot.Problem is null).ToList();
+        if (!candidates.Exists(slot => IsFree(slot.Slot, now)))
             return [];
 
-        var usable = LiveSlots(now).Where(slot => slot.Problem is null).ToList();
+        var usable = Sort(candidates);
         var kinds = usable
-            .Where(slot => IsRequested(slot.Kind) && IsFree(slot.Slot, now))
+            .Where(slot => IsFree(slot.Slot, now))
             .GroupBy(slot => slot.Kind)
             .OrderBy(kind => Accelerators.Preference(kind.Key))
             .Select(kind => kind.ToList());
@@ -340,30 +347,21 @@ public sealed partial class SlotLeasing
     private bool IsReady(QueuedWork work, DateTimeOffset now) =>
         work.LostAttempt == 0 && !(_delayed.TryGetValue(work.Work, out var until) && until > now);
 
-    private IEnumerable<LiveSlot> LiveSlots(DateTimeOffset now) =>
-        from silo in _silos.Values
-        where now - silo.ReportedAt < _rules.Expiry
-        from slot in AllSlots(silo.Report)
-        orderby slot.Slot
-        select new LiveSlot(silo.Report, slot);
-
-    private bool HasRequestedFreeSlot(DateTimeOffset now) =>
-        _requests.Count > 0
-        && _silos.Values.Any(silo =>
-            silo.Report.Slots.Concat(silo.Report.WorkSlots)
-                .Concat(silo.Report.UnavailableSlots)
-                .Any(slot => IsRequested(slot.Accelerator) && IsFree(slot, now))
-        );
-
-    private bool IsRequested(string slotKind)
+    /// <summary>Returns the slots of some kinds, or of all kinds if null, on the silos whose reports have not expired.</summary>
+    private IEnumerable<LiveSlot> LiveSlots(DateTimeOffset now, IReadOnlyList<string>? kinds)
     {
-        foreach (var (accelerator, or) in _requests.Keys)
+        foreach (var silo in _silos.Values.Where(silo => now - silo.ReportedAt < _rules.Expiry))
         {
-            if (Accelerators.Accepts(accelerator, or, slotKind))
-                return true;
+            foreach (var kind in kinds ?? [.. silo.Slots.Select(slots => slots.Key)])
+            {
+                foreach (var slot in silo.Slots[kind])
+                    yield return slot;
+            }
         }
-        return false;
     }
+
+    private static List<LiveSlot> Sort(IEnumerable<LiveSlot> slots) =>
+        [.. slots.OrderBy(slot => slot.Id, StringComparer.Ordinal)];
 
     private bool IsFree(SlotReport slot, DateTimeOffset now) =>
         WorkKey.Of(slot) is null
@@ -435,7 +433,12 @@ public sealed partial class SlotLeasing
         Revision++;
     }
 
-    private sealed record ReportedSilo(SiloSlotsReport Report, DateTimeOffset ReportedAt);
+    private sealed record ReportedSilo(SiloSlotsReport Report, DateTimeOffset ReportedAt)
+    {
+        public ILookup<string, LiveSlot> Slots =>
+            field ??= AllSlots(Report)
+                .ToLookup(slot => slot.Accelerator, slot => new LiveSlot(Report, slot));
+    }
 
     private sealed record SlotLeaseTimes(DateTimeOffset GrantedAt, DateTimeOffset RenewedAt);
 }

@@ -12,7 +12,7 @@ internal sealed class ShardReadBuffers(int rows)
     private readonly FixedLenByteArray[] _fixed = new FixedLenByteArray[rows];
     private readonly ByteArray[] _texts = new ByteArray[rows];
     private readonly int[] _splits = new int[rows];
-    private readonly TextCache _cache = new();
+    private readonly TextCache _cache = new(rows);
 
     public ColumnBatch Read(ColumnReader reader, DatasetColumn column, int rows)
     {

@@ -33,11 +33,15 @@ internal static class TasksPart
         CancellationToken cancellationToken
     )
     {
-        await using var database = await BenchDatabase.StartAsync(provider, cancellationToken);
+        // Without a server, the silo uses its embedded database.
+        await using var server =
+            provider == DatabaseProvider.Sqlite
+                ? null
+                : await BenchDatabase.StartAsync(provider, cancellationToken);
         await using var silo = await BenchSilo.StartAsync(
-            ["gateway", "serve", "train"],
+            BenchSilo.AllRoles,
             cancellationToken,
-            database.SiloArguments
+            server?.SiloArguments ?? []
         );
         using var client = new OrleansMlClient(
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
@@ -45,14 +49,14 @@ internal static class TasksPart
         var tasks = new TrivialTasks(client);
         await tasks.PrepareAsync(silo.Folder, cancellationToken);
 
-        var count = Math.Max(1, (int)(FullCount * options.Scale));
+        var count = options.Scaled(FullCount, 2);
         List<double> wall = [],
             cpu = [];
         for (var round = 0; round < options.Rounds; round++)
         {
-            var before = silo.ProcessorTime + database.ServerProcessorTime;
+            var before = ProcessorTime();
             var elapsed = await tasks.RunAsync(count, Callers, cancellationToken);
-            var used = silo.ProcessorTime + database.ServerProcessorTime - before;
+            var used = ProcessorTime() - before;
             wall.Add(elapsed.TotalMilliseconds / count);
             cpu.Add(used.TotalMilliseconds / count);
         }
@@ -68,5 +72,8 @@ internal static class TasksPart
             LimitMilliseconds,
             $"{BenchRow.Median(cpu):0.0} ms of CPU time in the silo and the database; the first round, on a cold silo, takes {wall[0]:0.0} ms ({cpu[0]:0.0} ms of CPU time); one task alone takes {BenchRow.Median(alone):0.0} ms from submission to result"
         );
+
+        TimeSpan ProcessorTime() =>
+            silo.ProcessorTime + (server?.ServerProcessorTime ?? TimeSpan.Zero);
     }
 }
