@@ -15,6 +15,7 @@ internal static class OverheadBench
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
         parts["streaming"] = (options, _, stop) => StreamingPart.RunAsync(options, stop);
         parts["tasks"] = (options, _, stop) => TasksPart.RunAsync(options, stop);
+        parts["trial"] = (options, _, stop) => TrialPart.RunAsync(options, stop);
         return parts;
     }
 }
