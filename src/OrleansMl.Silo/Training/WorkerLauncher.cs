@@ -75,6 +75,8 @@ internal sealed partial class WorkerLauncher(
         // Activations are large and short-lived: returning them to the kernel after each step costs a third of the speed.
         environment["MALLOC_MMAP_THRESHOLD_"] = "1000000000";
         environment["MALLOC_TRIM_THRESHOLD_"] = "1000000000";
+        // By default the runtime optimizes whatever is called 30 times, which takes more CPU time than most trials. The value is hexadecimal.
+        environment.TryAdd("DOTNET_TC_CallCountThreshold", "400");
         // Else it would take the whole machine's or container's memory for its own when it judges what it can load.
         if (memoryLimit is { } bytes)
             environment["DOTNET_GCHeapHardLimit"] = bytes.ToString(
