@@ -3,7 +3,6 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Leakage;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Sharing;
@@ -222,6 +221,12 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 TrainingSeconds = trainer.Seconds,
             };
         }
+
+        // Online training learns from events, not from the dataset's rows.
+        using var leakage =
+            job.IsTrial || plan.Online is not null
+                ? null
+                : new LeakageScan(_reader, job, plan, placement, BudgetOf(job), observer);
         if (!trainer.Run())
             return new TrainingOutcome
             {
@@ -250,15 +255,12 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             Evaluations = evaluations,
             Progress = trainer.Progress,
             TrainingSeconds = trainer.Seconds,
-            // Online training learns from events, not from the dataset's rows.
             Warnings =
-                job.IsTrial || plan.Online is not null
+                leakage is null
                     ? null
                     :
                     [
-                        .. LeakageChecks
-                            .Run(_reader, job, plan, evaluations, observer.Stop, placement.Pulse)
-                            .Select(copies.Revise),
+                        .. leakage.Complete(evaluations).Select(copies.Revise),
                         .. ThresholdTuning.Warnings(trainer.Model),
                     ],
             Notes =

@@ -23,6 +23,9 @@ internal sealed record SplitTable(
     /// <summary>A code of each row's group, negative infinity if missing; null without a group column.</summary>
     public RowStore<double>? Groups { get; init; }
 
+    /// <summary>For a table from <see cref="Then"/>, the table whose rows come first; otherwise null.</summary>
+    public SplitTable? Prefix { get; private init; }
+
     /// <summary>The features' stores, then the targets'.</summary>
     public IEnumerable<IRowStore> Stores =>
         Features
@@ -115,6 +118,7 @@ internal sealed record SplitTable(
             [.. Targets.Zip(more.Targets, (first, then) => first.Then(then))]
         )
         {
+            Prefix = this,
             Times = more.Times is null ? null : Times?.Then(more.Times),
             Groups = more.Groups is null ? null : Groups?.Then(more.Groups),
         };

@@ -26,7 +26,7 @@ internal sealed class BlockPreconditioner
     {
         _rows = rows;
         _size = rows.Places.Count + 1;
-        _stride = WholeVectors(_size);
+        _stride = Kernels.WholeVectors(_size);
         _blocks = [.. Enumerable.Range(0, outputs).Select(_ => new double[_size * _stride])];
     }
 
@@ -109,9 +109,6 @@ internal sealed class BlockPreconditioner
         Center(result);
     }
 
-    private static int WholeVectors(int length) =>
-        (length + Kernels.Lanes - 1) / Kernels.Lanes * Kernels.Lanes;
-
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static double Dot(ReadOnlySpan<double> x, ReadOnlySpan<double> y)
     {
@@ -149,7 +146,7 @@ internal sealed class BlockPreconditioner
             if (values[i] != 0)
                 Kernels.Add(
                     curvature * values[i],
-                    values[..WholeVectors(i + 1)],
+                    values[..Kernels.WholeVectors(i + 1)],
                     block.AsSpan(i * _stride)
                 );
         }

@@ -33,7 +33,7 @@ internal sealed class DesignRows
             _dense.Add((column, image is null ? null : new PixelConverter(image), places.Count));
             places.AddRange(Enumerable.Range(joined, width));
         }
-        Numbers = (places.Count + Kernels.Lanes - 1) / Kernels.Lanes * Kernels.Lanes;
+        Numbers = Kernels.WholeVectors(places.Count);
         places.AddRange(Enumerable.Repeat(-1, Numbers - places.Count));
         foreach (var (column, joined, width) in Columns(widths).Where(c => IsCategory(c.Column)))
         {

@@ -10,6 +10,9 @@ internal static class Kernels
     /// <summary>Doubles of a vector; lengths here are multiples of it.</summary>
     public const int Lanes = 8;
 
+    /// <summary>Rounds a length up to a multiple of <see cref="Lanes"/>.</summary>
+    public static int WholeVectors(int length) => (length + Lanes - 1) / Lanes * Lanes;
+
     /// <summary>Σ x·y.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double Dot(ReadOnlySpan<double> x, ReadOnlySpan<double> y)

@@ -15,6 +15,7 @@ internal sealed class LinearObjective
     private readonly RowStore<double> _states;
     private readonly double[] _scores;
     private readonly double[] _squares;
+    private readonly CategoryWeights? _categories;
     private BlockPreconditioner? _blocks;
 
     public LinearObjective(DesignRows rows, RowLoss loss, double penalty)
@@ -24,7 +25,9 @@ internal sealed class LinearObjective
         _penalty = penalty;
         Stride = rows.Places.Count + 1;
         _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
-        _scores = new double[loss.Outputs];
+        _scores = new double[Kernels.WholeVectors(loss.Outputs)];
+        if (loss.Outputs > 1 && rows.MarksOfRow > 0)
+            _categories = new CategoryWeights(rows, loss.Outputs);
         _squares = Squares();
     }
 
@@ -114,26 +117,33 @@ internal sealed class LinearObjective
     private void Pass(double[] weights, double[] gradient, ScoreStep step)
     {
         var numbers = _rows.Numbers;
+        var scores = _scores.AsSpan(0, _loss.Outputs);
+        _categories?.Begin(weights);
         for (var start = 0; start < Rows; start += DesignRows.ChunkRows)
         {
             var count = _rows.Load(start);
             for (var i = 0; i < count; i++)
             {
                 var values = _rows.Values.AsSpan(i * numbers, numbers);
-                var marks = _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow);
-                for (var k = 0; k < _scores.Length; k++)
+                var allMarks = _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow);
+                var marks = _categories is null ? allMarks : [];
+                for (var k = 0; k < scores.Length; k++)
                 {
                     var own = weights.AsSpan(k * Stride, Stride);
                     var score = own[^1] + Kernels.Dot(values, own);
                     foreach (var mark in marks)
                         score += own[mark];
-                    _scores[k] = score;
+                    scores[k] = score;
                 }
-                step(start + i, _scores);
-                for (var k = 0; k < _scores.Length; k++)
+                _categories?.AddTo(_scores, allMarks);
+
+                step(start + i, scores);
+
+                _categories?.Accumulate(_scores, allMarks);
+                for (var k = 0; k < scores.Length; k++)
                 {
                     var own = gradient.AsSpan(k * Stride, Stride);
-                    var score = _scores[k];
+                    var score = scores[k];
                     own[^1] += score;
                     Kernels.Add(score, values, own);
                     foreach (var mark in marks)
@@ -141,6 +151,7 @@ internal sealed class LinearObjective
                 }
             }
         }
+        _categories?.End(gradient);
     }
 
     private double[] Squares()

@@ -195,11 +195,39 @@ public sealed class FittedTrainingTests : IDisposable
             _observer
         );
 
+        Assert.Equal(expected.Warnings!.Select(w => w.Message), parallel.Warnings!.Select(w => w.Message));
         Assert.Equal(File.ReadAllBytes(expected.OnnxPath), File.ReadAllBytes(parallel.OnnxPath));
         Assert.Equal(
             File.ReadAllBytes(expected.HeldOutPath),
             File.ReadAllBytes(parallel.HeldOutPath)
         );
+    }
+
+    [Fact]
+    public void Leakage_is_found_while_the_model_trains_on_another_core()
+    {
+        var data = new MemoryDataset(200, 0, 50)
+            .Number("refund", row => (row % 2 * 1000) + row)
+            .Number("age", row => row % 7)
+            .Boolean("flag", row => row % 2 == 0);
+        const string Config = """
+            model: m
+            dataset: memory
+            input_features: all
+            output_features: [{ name: flag, type: binary }]
+            model_type: trees
+            trees: { num_iterations: 3 }
+            """;
+
+        var outcome = new TorchTrainingEngine(data, TimeProvider.System).Train(
+            _bench.Job(data, Config) with
+            {
+                Cores = 2,
+            },
+            _observer
+        );
+
+        Assert.Contains(outcome.Warnings!, warning => warning.Column == "refund");
     }
 
     [Fact]

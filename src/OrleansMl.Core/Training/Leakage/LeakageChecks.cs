@@ -25,6 +25,15 @@ public static class LeakageChecks
         IReadOnlyList<Evaluation> evaluations,
         CancellationToken cancellationToken,
         Action? pulse = null
+    ) => Scan(reader, job, plan, cancellationToken, pulse).With(evaluations);
+
+    /// <summary>Does the part of <see cref="Run"/> that reads the rows, which needs no trained model.</summary>
+    public static LeakageFindings Scan(
+        IDatasetReader reader,
+        AttemptInput job,
+        TrainingPlan plan,
+        CancellationToken cancellationToken,
+        Action? pulse = null
     )
     {
         ArgumentNullException.ThrowIfNull(job);
@@ -46,14 +55,10 @@ public static class LeakageChecks
             .Run(data)
             .Where(warning => leaks.All(leak => leak.Column != warning.Column));
 
-        // A gap between the functions' labels in training and people's labels in the test shows poor functions, not overfitting.
         var isWeak = ProbabilisticLabels
             .FindAll(job.Dataset, plan.Model.Heads.Select(head => head.Column))
             .Any(labels => labels.HasFunctionRows);
-        var comparable = evaluations
-            .Where(evaluation => !isWeak || evaluation.Split != "test")
-            .ToList();
-        return
+        List<TrainingWarning> warnings =
         [
             .. leaks,
             .. ownLabels,
@@ -63,7 +68,7 @@ public static class LeakageChecks
                 job.Dataset,
                 columns => data.Read(columns.Select(data.Column))
             ),
-            .. OverfittingCheck.Run(plan.Model, comparable),
         ];
+        return new LeakageFindings(plan.Model, warnings, isWeak);
     }
 }

@@ -42,11 +42,11 @@ internal sealed class FittedTrees(
                 (head, i) =>
                 {
                     if (
-                        table == LearntRows
+                        (table == LearntRows || table == LearntRows?.Prefix)
                         && (first, rows) == (0, table.Rows)
                         && LearntAnswers[i] is { } learnt
                     )
-                        return learnt;
+                        return Take(learnt, rows);
                     var scores = new double[rows * heads[i].Begin.Length];
                     for (var place = 0; place < scores.Length; place++)
                         scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
@@ -145,6 +145,18 @@ internal sealed class FittedTrees(
     {
         foreach (var booster in boosters)
             booster.Dispose();
+    }
+
+    private HeadPrediction Take(HeadPrediction learnt, int rows)
+    {
+        if (rows == LearntRows!.Rows)
+            return learnt;
+
+        var width = learnt.Values.Length / LearntRows.Rows;
+        return new HeadPrediction(
+            learnt.Values[..(rows * width)],
+            learnt.Classes.Length == 0 ? [] : learnt.Classes[..rows]
+        );
     }
 
     private static HeadPrediction OfTwo(HeadPlan head, float[] ofSecond) =>

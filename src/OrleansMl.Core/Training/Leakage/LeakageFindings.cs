@@ -1,0 +1,25 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Architectures;
+
+namespace OrleansMl.Core.Training.Leakage;
+
+/// <summary>What the leakage checks found in the rows, before the model's scores are known.</summary>
+/// <param name="model">The model.</param>
+/// <param name="warnings">The warnings about the rows.</param>
+/// <param name="hasWeakLabels">Whether labeling functions labeled some training rows.</param>
+public sealed class LeakageFindings(
+    ModelPlan model,
+    IReadOnlyList<TrainingWarning> warnings,
+    bool hasWeakLabels
+)
+{
+    /// <summary>Returns all warnings, including those that the scores raise.</summary>
+    public IReadOnlyList<TrainingWarning> With(IReadOnlyList<Evaluation> evaluations)
+    {
+        // A gap between the functions' labels in training and people's labels in the test shows poor functions, not overfitting.
+        var comparable = evaluations
+            .Where(evaluation => !hasWeakLabels || evaluation.Split != "test")
+            .ToList();
+        return [.. warnings, .. OverfittingCheck.Run(model, comparable)];
+    }
+}
