@@ -82,6 +82,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
         Func<IReadOnlyList<torch.Tensor>, (torch.Tensor Loss, torch.Tensor Cost)> objective
     )
     {
+        using var generator = SharedGenerator.Lock.EnterScope();
         using var statistics = new RunningStatistics(network.Parameters);
         var minimum = statistics.InTrunk ? MinimumWithBatchNorm : 1;
         while (true)

@@ -24,7 +24,7 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
 
     /// <summary>Adds a fit, and returns the function that waits for its result or throws its exception.</summary>
     /// <param name="run">The fit.</param>
-    /// <param name="isThreadSafe">Whether it may run on another thread. LibTorch's random generator belongs to the process, so networks may not.</param>
+    /// <param name="isThreadSafe">Whether it may run on another thread.</param>
     public Func<T> Add<T>(Func<T> run, bool isThreadSafe)
         where T : class
     {

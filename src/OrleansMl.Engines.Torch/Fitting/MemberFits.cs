@@ -9,14 +9,17 @@ namespace OrleansMl.Engines.Torch.Fitting;
 /// <summary>Fits a training's members on its folds and on all rows. On a small table, each of the slot's cores fits a model of its own.</summary>
 internal sealed class MemberFits : IDisposable
 {
-    /// <summary>Each running fit holds a copy of its rows and their bins.</summary>
     private const int MaxThreads = 8;
+
+    /// <summary>The part of the memory limit that each thread needs, for a fit's copy of the rows, its bins or its matrices.</summary>
+    private const long BytesPerThread = 512L << 20;
 
     private readonly IReadOnlyList<MemberPlan> _members;
     private readonly IReadOnlyList<SplitTable> _rows;
     private readonly NetworkTrainer _trainer;
     private readonly NetworkTrainer _queuedTrainer;
     private readonly FitQueue _queue;
+    private readonly bool[] _isThreadSafe;
     private readonly int[] _order;
 
     /// <summary>Prepares the fits.</summary>
@@ -37,12 +40,30 @@ internal sealed class MemberFits : IDisposable
         _rows = [.. members.Select((_, member) => rowsOf(member))];
 
         // LightGBM has one thread count per process. It is 1 for all small tables, so their fits cannot disturb each other.
-        var threads = _rows.All(NetworkTrainer.IsSmall) ? Math.Clamp(job.Cores, 1, MaxThreads) : 1;
+        var cores = Math.Min(job.Cores, (job.MemoryLimitBytes ?? long.MaxValue) / BytesPerThread);
+        var threads = _rows.All(NetworkTrainer.IsSmall) ? (int)Math.Clamp(cores, 1, MaxThreads) : 1;
         _queue = new FitQueue(observer, threads);
-        _queuedTrainer = threads == 1 ? trainer : trainer.ReportingTo(_queue.Observer);
+        _queuedTrainer = trainer.ForAnyThread(_queue.Observer);
 
-        // Only the training thread can fit networks, so it does them while other threads begin the rest.
-        _order = [.. Enumerable.Range(0, members.Count).OrderBy(IsThreadSafe)];
+        // The diagnostics describe the last network, which therefore stays on the training thread.
+        var recorded = members.LastOrDefault(member =>
+            member.Plan is { Model.Trees: null, Trainer.Optimizer.Kind: not OptimizerKind.Newton }
+        );
+        var isTorchSerial =
+            job.Device.StartsWith("cpu", StringComparison.Ordinal)
+            && job.Threads == 1
+            && members.All(member => member.Plan.Trainer.Threads <= 1);
+        _isThreadSafe =
+        [
+            .. members.Select(member =>
+                threads > 1
+                && !ReferenceEquals(member, recorded)
+                && (isTorchSerial || !NetworkTrainer.NeedsTorch(member.Plan))
+            ),
+        ];
+
+        // The training thread does its own fits first, while other threads begin the rest.
+        _order = [.. Enumerable.Range(0, members.Count).OrderBy(member => _isThreadSafe[member])];
     }
 
     /// <summary>Adds the fits of a fold, and returns the function that waits for each member's result.</summary>
@@ -78,8 +99,6 @@ internal sealed class MemberFits : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _queue.Dispose();
 
-    private bool IsThreadSafe(int member) => !NetworkTrainer.NeedsTorch(_members[member].Plan);
-
     private IEnumerable<(int Member, T Result)> Add<T>(Func<int, NetworkTrainer, T> fit)
         where T : class
     {
@@ -87,8 +106,8 @@ internal sealed class MemberFits : IDisposable
             _order,
             member =>
                 _queue.Add(
-                    () => fit(member, IsThreadSafe(member) ? _queuedTrainer : _trainer),
-                    IsThreadSafe(member)
+                    () => fit(member, _isThreadSafe[member] ? _queuedTrainer : _trainer),
+                    _isThreadSafe[member]
                 )
         );
         return _order.Zip(results, (member, take) => (member, take()));

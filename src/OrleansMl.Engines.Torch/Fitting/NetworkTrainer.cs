@@ -9,6 +9,7 @@ using OrleansMl.Engines.Torch.Solving.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
+using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Fitting;
 
@@ -33,7 +34,7 @@ internal sealed class NetworkTrainer(
         Epochs = 0,
     };
 
-    /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model. Other models can train on any thread.</summary>
+    /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model.</summary>
     public static bool NeedsTorch(TrainingPlan plan) =>
         plan.Model.IsKernel()
         || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
@@ -72,9 +73,18 @@ internal sealed class NetworkTrainer(
         )!;
     }
 
-    /// <summary>Returns the same trainer with another observer.</summary>
-    public NetworkTrainer ReportingTo(ITrainingObserver other) =>
-        new(job, other, time, batcher, record);
+    /// <summary>Returns a trainer for any thread. It records no diagnostics, and gives LibTorch one thread.</summary>
+    public NetworkTrainer ForAnyThread(ITrainingObserver threadSafe) =>
+        new(
+            job,
+            threadSafe,
+            time,
+            () =>
+            {
+                torch.set_num_threads(1);
+                return batcher();
+            }
+        );
 
     /// <summary>Threads that trees learn with: the same comes of it on any number.</summary>
     public int ThreadsOf(SplitTable rows) =>

@@ -35,6 +35,7 @@ internal sealed class NetworkParameters : IDisposable
     /// </summary>
     public static NetworkParameters Initialize(ModelPlan plan, long seed, torch.Device device)
     {
+        using var generator = SharedGenerator.Lock.EnterScope();
         torch.manual_seed(
             (long)(SplitMix64.For(seed, RandomPurpose.Initialization, 0).Next() >> 1)
         );

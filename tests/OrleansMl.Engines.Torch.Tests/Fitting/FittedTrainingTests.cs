@@ -179,7 +179,11 @@ public sealed class FittedTrainingTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Ensemble)]
+    [InlineData(
+        Ensemble
+            + "\n  - { combiner: { type: concat, hidden: [8], dropout: 0.3 }, trainer: { epochs: 3 } }"
+            + "\n  - { combiner: { type: concat, hidden: [6], dropout: 0.2 }, trainer: { epochs: 3 } }"
+    )]
     [InlineData("\nmodel_type: trees\ntrees: { num_iterations: 30, early_stopping_rounds: 3 }")]
     public void Folds_and_members_on_several_cores_give_the_same_bytes_as_on_one(string model)
     {

@@ -21,7 +21,8 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
 
     public SupervisorFixture(
         Action<WorkerOptions>? configure = null,
-        long memoryLimit = long.MaxValue
+        long memoryLimit = long.MaxValue,
+        WarmWorkers? warm = null
     )
     {
         Options = new WorkerOptions
@@ -44,8 +45,7 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
             TimeProvider.System,
             NullLogger<SiloDisks>.Instance
         );
-        Supervisor = new WorkerSupervisor(
-            new SupervisorServices(
+        Services = new SupervisorServices(
                 Options,
                 Directories,
                 memoryLimit,
@@ -57,10 +57,11 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
                 Disks,
                 TimeProvider.System,
                 NullLogger.Instance
-            ),
-            "silo-1",
-            ["cpu:0"]
-        );
+            )
+        {
+            Warm = warm,
+        };
+        Supervisor = new WorkerSupervisor(Services, "silo-1", ["cpu:0"]);
     }
 
     public WorkerOptions Options { get; }
@@ -75,6 +76,8 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
 
     /// <summary>A folder without which the silo takes no attempts.</summary>
     public string Temporary => Path.Combine(_directory, "temporary");
+
+    public SupervisorServices Services { get; }
 
     public WorkerSupervisor Supervisor { get; }
 

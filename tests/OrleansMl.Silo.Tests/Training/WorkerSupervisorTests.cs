@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Silo.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 
@@ -26,6 +28,30 @@ public sealed class WorkerSupervisorTests
         Assert.Equal([1L, 2L, 3L], fixture.Run.Points.Select(point => point.Step));
         Assert.Equal(0, fixture.Artifacts.OpenLeases);
         Assert.Empty(Directory.GetFileSystemEntries(fixture.Directories.Scratch));
+    }
+
+    [Theory]
+    [InlineData("search/s1", 1)]
+    [InlineData("alice", 2)]
+    public async Task Only_the_final_training_of_a_search_takes_an_idle_worker(string submitter, int processes)
+    {
+        await using var warm = new WarmWorkers(new FakeTimeProvider());
+        using var fixture = new SupervisorFixture(warm: warm);
+        var idle = LinkedWorker.Start(fixture.Services);
+        Assert.True(warm.TryKeep(idle, long.MaxValue));
+
+        var assignment = fixture.Assign(FewSteps, attempt: 1);
+        fixture.Supervisor.Start(
+            SupervisorFixture.Slot,
+            assignment with { Spec = assignment.Spec with { SubmittedBy = submitter } }
+        );
+        var result = await fixture.Run.NextAsync<AttemptResult>();
+        await fixture.IdleAsync();
+
+        Assert.Equal("weights at 3", fixture.Artifacts.Text(result.Weights));
+        Assert.Equal(processes, fixture.ProcessIds.Count);
+        await using var kept = warm.Take();
+        Assert.Same(idle, kept);
     }
 
     [Fact]
