@@ -255,14 +255,13 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             Evaluations = evaluations,
             Progress = trainer.Progress,
             TrainingSeconds = trainer.Seconds,
-            Warnings =
-                leakage is null
-                    ? null
-                    :
-                    [
-                        .. leakage.Complete(evaluations).Select(copies.Revise),
-                        .. ThresholdTuning.Warnings(trainer.Model),
-                    ],
+            Warnings = leakage is null
+                ? null
+                :
+                [
+                    .. leakage.Complete(evaluations).Select(copies.Revise),
+                    .. ThresholdTuning.Warnings(trainer.Model),
+                ],
             Notes =
             [
                 .. plan.Notes,

@@ -12,8 +12,12 @@ namespace OrleansMl.Engines.Torch.Solving;
 internal sealed class CategoryWeights(DesignRows rows, int outputs)
 {
     private readonly int _width = Kernels.WholeVectors(outputs);
-    private readonly double[] _weights = new double[rows.Places.Count * Kernels.WholeVectors(outputs)];
-    private readonly double[] _gradient = new double[rows.Places.Count * Kernels.WholeVectors(outputs)];
+    private readonly double[] _weights = new double[
+        rows.Places.Count * Kernels.WholeVectors(outputs)
+    ];
+    private readonly double[] _gradient = new double[
+        rows.Places.Count * Kernels.WholeVectors(outputs)
+    ];
 
     /// <summary>Begins a pass, with weights in the order of <see cref="LinearObjective"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

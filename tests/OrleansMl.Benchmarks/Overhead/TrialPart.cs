@@ -126,9 +126,16 @@ internal static class TrialPart
         yield return $"{string.Join(',', Enumerable.Range(0, Columns).Select(i => $"x{i}"))},y,part";
         for (var row = 0; row < rows; row++)
         {
-            var x = Enumerable.Range(0, Columns).Select(_ => Math.Round(random.NextDouble(), 4)).ToArray();
-            var signal = (x[0] + (x[1] * x[2]) + Math.Abs(x[3] - 0.5) + (0.5 * random.NextDouble())) / 2.5;
-            var y = classes == 0 ? signal : Math.Floor(Math.Clamp((signal - 0.2) / 0.6, 0, 0.999) * classes);
+            var x = Enumerable
+                .Range(0, Columns)
+                .Select(_ => Math.Round(random.NextDouble(), 4))
+                .ToArray();
+            var signal =
+                (x[0] + (x[1] * x[2]) + Math.Abs(x[3] - 0.5) + (0.5 * random.NextDouble())) / 2.5;
+            var y =
+                classes == 0
+                    ? signal
+                    : Math.Floor(Math.Clamp((signal - 0.2) / 0.6, 0, 0.999) * classes);
             yield return $"{string.Join(',', x)},{y},train";
         }
     }

@@ -182,6 +182,7 @@ public sealed class FittedTrainingTests : IDisposable
     [InlineData(
         Ensemble
             + "\n  - { combiner: { type: concat, hidden: [8], dropout: 0.3 }, trainer: { epochs: 3 } }"
+            + "\n  - { combiner: { type: kernel } }"
             + "\n  - { combiner: { type: concat, hidden: [6], dropout: 0.2 }, trainer: { epochs: 3 } }"
     )]
     [InlineData("\nmodel_type: trees\ntrees: { num_iterations: 30, early_stopping_rounds: 3 }")]
@@ -199,7 +200,10 @@ public sealed class FittedTrainingTests : IDisposable
             _observer
         );
 
-        Assert.Equal(expected.Warnings!.Select(w => w.Message), parallel.Warnings!.Select(w => w.Message));
+        Assert.Equal(
+            expected.Warnings!.Select(w => w.Message),
+            parallel.Warnings!.Select(w => w.Message)
+        );
         Assert.Equal(File.ReadAllBytes(expected.OnnxPath), File.ReadAllBytes(parallel.OnnxPath));
         Assert.Equal(
             File.ReadAllBytes(expected.HeldOutPath),

@@ -46,18 +46,18 @@ internal sealed class SupervisorFixture : IDisposable, IWorkerLauncher, ITrained
             NullLogger<SiloDisks>.Instance
         );
         Services = new SupervisorServices(
-                Options,
-                Directories,
-                memoryLimit,
-                this,
-                Run,
-                this,
-                Artifacts,
-                Artifacts,
-                Disks,
-                TimeProvider.System,
-                NullLogger.Instance
-            )
+            Options,
+            Directories,
+            memoryLimit,
+            this,
+            Run,
+            this,
+            Artifacts,
+            Artifacts,
+            Disks,
+            TimeProvider.System,
+            NullLogger.Instance
+        )
         {
             Warm = warm,
         };

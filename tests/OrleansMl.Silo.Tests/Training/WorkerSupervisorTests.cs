@@ -33,7 +33,10 @@ public sealed class WorkerSupervisorTests
     [Theory]
     [InlineData("search/s1", 1)]
     [InlineData("alice", 2)]
-    public async Task Only_the_final_training_of_a_search_takes_an_idle_worker(string submitter, int processes)
+    public async Task Only_the_final_training_of_a_search_takes_an_idle_worker(
+        string submitter,
+        int processes
+    )
     {
         await using var warm = new WarmWorkers(new FakeTimeProvider());
         using var fixture = new SupervisorFixture(warm: warm);
@@ -43,7 +46,10 @@ public sealed class WorkerSupervisorTests
         var assignment = fixture.Assign(FewSteps, attempt: 1);
         fixture.Supervisor.Start(
             SupervisorFixture.Slot,
-            assignment with { Spec = assignment.Spec with { SubmittedBy = submitter } }
+            assignment with
+            {
+                Spec = assignment.Spec with { SubmittedBy = submitter },
+            }
         );
         var result = await fixture.Run.NextAsync<AttemptResult>();
         await fixture.IdleAsync();
