@@ -3,7 +3,6 @@ using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Engines.Torch.Cpu.Layers;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
-using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Cpu;
 
@@ -15,13 +14,13 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
     private readonly Workspace _workspace;
     private readonly MatrixMultiplier _multiplier;
     private readonly List<CpuLayer> _layers = [];
-    private readonly List<torch.Tensor> _masks = [];
     private readonly int _maxRows;
 
     public CpuLayerCompiler(NetworkParameters parameters, int maxRows, long maxBytes)
     {
         (_source, _maxRows, _workspace) = (parameters, maxRows, new Workspace(maxBytes));
         _multiplier = new MatrixMultiplier(_workspace);
+        Masks = new DropoutMasks(_workspace);
         Parameters = [.. parameters.Trained.Select(array => new CpuParameter(array, _workspace))];
         _parameters = Parameters.ToDictionary(parameter => parameter.Source.Spec.Name);
     }
@@ -33,7 +32,7 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
     public IReadOnlyList<CpuLayer> Layers => _layers;
 
     /// <summary>The generator of the dropout masks.</summary>
-    public torch.Generator Generator { get; } = new();
+    public DropoutMasks Masks { get; }
 
     /// <summary>Whether the layers need more memory than allowed, and must not run.</summary>
     public bool IsTooLarge => _workspace.IsExhausted;
@@ -99,12 +98,7 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
         return x;
     }
 
-    public void Dispose()
-    {
-        _masks.ForEach(mask => mask.Dispose());
-        Generator.Dispose();
-        _workspace.Dispose();
-    }
+    public void Dispose() => _workspace.Dispose();
 
     private Activations AddEncoder(InputGroup group, int feature)
     {
@@ -180,8 +174,7 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
             case DropoutLayer { Probability: 0 }:
                 return null;
             case DropoutLayer dropout:
-                _masks.Add(torch.empty(_maxRows, x.Size).DetachFromDisposeScope());
-                return new CpuDropout(dropout.Probability, x, _masks[^1], Generator, Like(x));
+                return new CpuDropout(dropout.Probability, x, Masks, Scratch(x), Like(x));
             case LayerNormLayer or BatchNorm1dLayer:
                 ArgumentOutOfRangeException.ThrowIfNotEqual(
                     x.Size,

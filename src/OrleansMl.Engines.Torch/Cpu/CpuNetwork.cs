@@ -89,7 +89,7 @@ internal sealed class CpuNetwork : IDisposable
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(batch.Rows, _maxRows, nameof(batch));
         if (seed is { } value)
-            _compiler.Generator.manual_seed(value);
+            _compiler.Masks.Seed(value);
 
         ResetParameterGradients();
         Forward(batch);

@@ -37,17 +37,17 @@ internal static unsafe class VectorMath
             target[i] += source[i];
     }
 
-    /// <summary>Adds left × right × scale to the target, element by element.</summary>
+    /// <summary>Adds left × right to the target, element by element.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void AddProduct(float* left, float* right, float scale, float* target, nint count)
+    public static void AddProduct(float* left, float* right, float* target, nint count)
     {
         nint i = 0;
         for (; i <= count - Vector<float>.Count; i += Vector<float>.Count)
         {
-            var product = Vector.Load(left + i) * Vector.Load(right + i) * scale;
+            var product = Vector.Load(left + i) * Vector.Load(right + i);
             (Vector.Load(target + i) + product).Store(target + i);
         }
         for (; i < count; i++)
-            target[i] += left[i] * right[i] * scale;
+            target[i] += left[i] * right[i];
     }
 }

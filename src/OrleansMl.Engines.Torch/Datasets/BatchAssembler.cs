@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -82,6 +83,7 @@ internal sealed class BatchAssembler : IDisposable
         return batch!;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Gather(int feature, ReadOnlySpan<int> rows, long step, Span<byte> destination)
     {
         switch (_table.Features[feature])
@@ -109,6 +111,7 @@ internal sealed class BatchAssembler : IDisposable
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Gather(
         RowStore<float> source,
         ReadOnlySpan<int> rows,
@@ -124,6 +127,7 @@ internal sealed class BatchAssembler : IDisposable
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void GatherImages(
         FeatureColumn.Image image,
         PixelConverter converter,
@@ -145,6 +149,7 @@ internal sealed class BatchAssembler : IDisposable
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Gather(
         TargetColumn target,
         HeadPlan head,

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using OrleansMl.Core.Training.Architectures;
@@ -51,6 +52,7 @@ internal sealed class PixelConverter
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void ConvertUniform(
         ReadOnlySpan<byte> pixels,
         float scale,
@@ -81,6 +83,7 @@ internal sealed class PixelConverter
         for (; i < pixels.Length; i++)
             destination[i] = (pixels[i] * scale) + offset;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         void Store(Vector256<uint> values, ref float place, nuint at) =>
             ((Vector256.ConvertToSingle(values.AsInt32()) * scales) + offsets).StoreUnsafe(
                 ref place,

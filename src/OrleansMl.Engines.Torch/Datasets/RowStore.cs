@@ -102,6 +102,7 @@ internal sealed class RowStore<T> : IRowStore
     /// <summary>A row, to read or to write. On disk, it is valid until the next row is requested, and only ascending access is fast.</summary>
     public Span<T> this[int row]
     {
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         get
         {
             if (row >= _own && _more is not null)
@@ -114,6 +115,7 @@ internal sealed class RowStore<T> : IRowStore
     }
 
     /// <summary>Asks the processor to load the start of a row into its cache. A shuffled row would otherwise stall it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public unsafe void Prefetch(int row)
     {
         if (!Sse.IsSupported || Spill is not null)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Training.Architectures;
@@ -111,6 +112,7 @@ internal sealed class StepMeter(IReadOnlyList<HeadPlan> heads)
         Interval.Rows += rows;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static double Score(HeadPlan head, ReadOnlySpan<float> values, torch.Tensor target)
     {
         var score = 0.0;

@@ -56,7 +56,7 @@ internal static class TrainingBench
                 Task.FromResult<string[]>([
                     "speed",
                     model,
-                    $"{Scaled(options, steps, MinSteps)}",
+                    $"{options.Scaled(steps, MinSteps)}",
                     $"{round}",
                     options.Data,
                 ]),
@@ -134,7 +134,7 @@ internal static class TrainingBench
         var overheads = new List<double>();
         for (var round = 1; round <= options.Rounds; round++)
         {
-            string[] rest = ["cnn", $"{Scaled(options, 600, MinSteps)}", $"{round}", options.Data];
+            string[] rest = ["cnn", $"{options.Scaled(600, MinSteps)}", $"{round}", options.Data];
             var bare = Value(await MeasureSelfAsync(["bare", .. rest], stop));
             var full = Value(await MeasureSelfAsync(["full", .. rest], stop));
             overheads.Add(100 * ((bare / full) - 1));
@@ -153,7 +153,7 @@ internal static class TrainingBench
 
     private static async Task<BenchRow> MemoryAsync(BenchOptions options, CancellationToken stop)
     {
-        var epochs = Scaled(options, 50, min: 5);
+        var epochs = options.Scaled(50, min: 5);
         var result = await MeasureSelfAsync(
             ["memory", "small_cnn", $"{epochs}", "1", options.Data],
             stop
@@ -201,9 +201,6 @@ internal static class TrainingBench
             return ($"{Fix} ({error.Message.ReplaceLineEndings(" ")})", false);
         }
     }
-
-    private static int Scaled(BenchOptions options, int full, int min) =>
-        Math.Max(min, (int)(full * options.Scale));
 
     private static double Value(JsonElement result)
     {

@@ -1,46 +1,35 @@
 using OrleansMl.Engines.Torch.Datasets;
-using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Cpu.Layers;
 
-/// <summary>Dropout. LibTorch draws the mask, so a seed gives the same masks as in LibTorch's own dropout.</summary>
+/// <summary>Dropout.</summary>
 /// <param name="probability">The fraction of values to zero.</param>
 /// <param name="input">The features.</param>
-/// <param name="mask">A tensor with the shape of the largest batch's input.</param>
-/// <param name="generator">The generator, which is seeded for each step.</param>
+/// <param name="masks">The generator, which is seeded for each step.</param>
+/// <param name="mask">Memory for one factor per input value.</param>
 /// <param name="output">The scaled features that were kept.</param>
 internal sealed unsafe class CpuDropout(
     double probability,
     Activations input,
-    torch.Tensor mask,
-    torch.Generator generator,
+    DropoutMasks masks,
+    float* mask,
     Activations output
 ) : CpuLayer(output)
 {
-    private readonly FloatBuffer _kept = FloatBuffer.Of(mask);
-    private readonly float _scale = 1 / (float)(1 - probability);
-
     public override bool NeedsGradient => input.NeedsGradient;
 
     public override void Forward(Batch batch)
     {
-        using (var rows = mask.narrow(0, 0, batch.Rows))
-            rows.bernoulli_(1 - probability, generator);
+        masks.Draw(1 - probability, mask, batch.Rows * input.Size);
 
         var values = Output.Values(batch.Rows);
-        values.Fill(null);
-        AddKept(input.Values(batch.Rows), values);
+        values.Buffer.Span.Clear();
+        AddMasked(input.Values(batch.Rows), values);
     }
 
     public override void Backward(Batch batch) =>
-        AddKept(Output.Gradients(batch.Rows), input.Gradients(batch.Rows));
+        AddMasked(Output.Gradients(batch.Rows), input.Gradients(batch.Rows));
 
-    private void AddKept(in Matrix source, in Matrix target) =>
-        VectorMath.AddProduct(
-            source.Data,
-            _kept.Data,
-            _scale,
-            target.Data,
-            source.Rows * input.Size
-        );
+    private void AddMasked(in Matrix source, in Matrix target) =>
+        VectorMath.AddProduct(source.Data, mask, target.Data, source.Rows * input.Size);
 }

@@ -47,7 +47,7 @@ internal sealed unsafe class CpuNormalization(
         var (values, results) = (standardized.Values(batch.Rows), Output.Values(batch.Rows));
         results.Fill(bias.Values);
         for (var row = 0; row < batch.Rows; row++)
-            VectorMath.AddProduct(values[row], weight.Values, 1, results[row], input.Size);
+            VectorMath.AddProduct(values[row], weight.Values, results[row], input.Size);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -62,8 +62,8 @@ internal sealed unsafe class CpuNormalization(
         scaled.Fill(null);
         for (var row = 0; row < batch.Rows; row++)
         {
-            VectorMath.AddProduct(gradients[row], values[row], 1, weight.Gradient.Data, input.Size);
-            VectorMath.AddProduct(gradients[row], weight.Values, 1, scaled[row], input.Size);
+            VectorMath.AddProduct(gradients[row], values[row], weight.Gradient.Data, input.Size);
+            VectorMath.AddProduct(gradients[row], weight.Values, scaled[row], input.Size);
         }
 
         if (input.NeedsGradient)

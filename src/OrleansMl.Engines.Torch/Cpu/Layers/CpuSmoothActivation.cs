@@ -47,7 +47,6 @@ internal sealed unsafe class CpuSmoothActivation(
         VectorMath.AddProduct(
             Output.Gradients(batch.Rows).Data,
             slopes,
-            scale: 1,
             input.Gradients(batch.Rows).Data,
             batch.Rows * input.Size
         );
