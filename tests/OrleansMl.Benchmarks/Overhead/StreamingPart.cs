@@ -5,8 +5,8 @@ namespace OrleansMl.Benchmarks.Overhead;
 /// <summary>Trains on a label-sorted table of four times the memory limit, and compares that with the same training in memory.</summary>
 internal static class StreamingPart
 {
-    /// <summary>The smallest limit that leaves room for rows next to the runtime and LibTorch.</summary>
-    private const long FullLimit = 320L << 20;
+    /// <summary>A small limit that still has a margin: the runtime, LibTorch and the samples for scoring take about 320 MiB.</summary>
+    private const long FullLimit = 384L << 20;
 
     private const long MinLimit = 512L << 10;
 
