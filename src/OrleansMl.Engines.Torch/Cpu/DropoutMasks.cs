@@ -61,9 +61,16 @@ internal sealed unsafe class DropoutMasks(Workspace workspace)
         for (var i = 0; i < Words; i += Vector<uint>.Count)
         {
             var next = Vector.Load(state + i + 1);
-            var mixed = Vector.ConditionalSelect(Vector.Create(1u << 31), Vector.Load(state + i), next);
+            var mixed = Vector.ConditionalSelect(
+                Vector.Create(1u << 31),
+                Vector.Load(state + i),
+                next
+            );
             var isOdd = Vector.AsVectorUInt32(Vector.AsVectorInt32(next << 31) >> 31);
-            var word = Vector.Load(state + i + Middle) ^ (mixed >> 1) ^ (isOdd & Vector.Create(0x9908B0DFu));
+            var word =
+                Vector.Load(state + i + Middle)
+                ^ (mixed >> 1)
+                ^ (isOdd & Vector.Create(0x9908B0DFu));
             word.Store(state + i + Words);
 
             word ^= word >> 11;

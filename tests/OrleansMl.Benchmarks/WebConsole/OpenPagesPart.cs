@@ -178,7 +178,7 @@ internal static class OpenPagesPart
                 input_features: [{ name: x, type: number }]
                 output_features: [{ name: side, type: category }]
                 combiner: { type: concat, hidden: [64, 64] }
-                trainer: { epochs: {{epochs}}, batch_size: {{batchSize}}, log_every_steps: 500 }
+                trainer: { epochs: {{epochs}}, batch_size: {{batchSize}}, log_every_steps: 10000 }
                 """;
     }
 }

@@ -30,8 +30,9 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>The model that runs register.</summary>
     public const string Model = "moons";
 
-    private const int Rows = 4_000;
-    private const int Epochs = 96;
+    // A run must take several seconds, so that a test can disturb it after its first checkpoint.
+    private const int Rows = 64_000;
+    private const int Epochs = 160;
 
     // Between two disturbances a run trains on until its watcher hears of it: past the lease, past a new silo's start.
     // However fast the machine, a long run must still be at work when the last one comes.
@@ -83,7 +84,7 @@ public sealed class ClusterFixture : IAsyncLifetime
             trainer:
               optimizer: { type: adam, learning_rate: 0.001 }
               epochs: {{epochs}}
-              batch_size: 16
+              batch_size: 256
               seed: 7
               log_every_steps: 200
             checkpoints: { every_steps: {{CheckpointSteps}}, keep: 2 }

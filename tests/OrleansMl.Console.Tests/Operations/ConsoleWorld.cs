@@ -97,13 +97,13 @@ public sealed class ConsoleWorld : IAsyncLifetime
 
     /// <summary>Submits a run that ends by itself on no machine before a test has seen it: millions of steps.</summary>
     public Task<TrainingRunId> SubmitEndlessAsync(string id) =>
-        SubmitAsync(id, epochs: 10_000, batch: 1);
+        SubmitAsync(id, epochs: 10_000, batch: 1, width: 512);
 
-    private async Task<TrainingRunId> SubmitAsync(string id, int epochs, int batch)
+    private async Task<TrainingRunId> SubmitAsync(string id, int epochs, int batch, int width = 64)
     {
         var run = new TrainingRunId(id);
         await Client.Runs.SubmitAsync(
-            Config(id, epochs, batch),
+            Config(id, epochs, batch, width),
             run,
             TestContext.Current.CancellationToken
         );
@@ -147,7 +147,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
         );
 
     // So large that devices of federated jobs download differences: WeightsDelta.LeastBytes.
-    private static string Config(string name, int epochs, int batch) =>
+    private static string Config(string name, int epochs, int batch, int width) =>
         $$"""
             name: {{name}}
             model: {{Model}}
@@ -157,7 +157,7 @@ public sealed class ConsoleWorld : IAsyncLifetime
               - { name: y, type: number }
             output_features:
               - { name: side, type: category }
-            combiner: { type: concat, hidden: [64, 64] }
+            combiner: { type: concat, hidden: [{{width}}, {{width}}] }
             trainer:
               optimizer: { type: adam, learning_rate: 0.003 }
               epochs: {{epochs}}
