@@ -85,7 +85,8 @@ internal static class CapacityBench
     )
     {
         await using var cluster = await BenchCluster.StartAsync(silos: 1, cancellationToken);
-        using var loads = new Workloads(cluster.Silos, options, folder, cancellationToken);
+        // Fewer tasks, because each can be much slower here.
+        using var loads = new Workloads(cluster.Silos, options with { Scale = options.Scale / 3 }, folder, cancellationToken);
         var meter = new ClusterMeter(cluster, cancellationToken);
         await loads.PrepareTasksAsync();
 

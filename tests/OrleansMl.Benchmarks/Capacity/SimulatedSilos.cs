@@ -134,7 +134,7 @@ internal sealed class SimulatedSilos(BenchCluster cluster, int count, bool hurri
             leases.Add(JsonSerializer.SerializeToNode(holder.Lease, ContractsJson.Options));
 
         await cluster.Database.QueryAsync(
-            $"UPDATE OrleansStorage SET PayloadBinary = @state WHERE {PoolRow}",
+            $"UPDATE OrleansStorage SET PayloadBinary = @state, Version = Version + 1 WHERE {PoolRow}",
             cancellationToken,
             ("state", JsonSerializer.SerializeToUtf8Bytes(state))
         );
