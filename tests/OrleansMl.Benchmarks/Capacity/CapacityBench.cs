@@ -86,7 +86,15 @@ internal static class CapacityBench
     {
         await using var cluster = await BenchCluster.StartAsync(silos: 1, cancellationToken);
         // Fewer tasks, because each can be much slower here.
-        using var loads = new Workloads(cluster.Silos, options with { Scale = options.Scale / 3 }, folder, cancellationToken);
+        using var loads = new Workloads(
+            cluster.Silos,
+            options with
+            {
+                Scale = options.Scale / 3,
+            },
+            folder,
+            cancellationToken
+        );
         var meter = new ClusterMeter(cluster, cancellationToken);
         await loads.PrepareTasksAsync();
 

@@ -74,7 +74,7 @@ internal sealed class SimulatedSilo
 
     public IReadOnlyList<SiloActivity> Activities { get; }
 
-    /// <summary>Lists as many slots as a real silo has. They are of kinds that no task needs, because no task could start on them.</summary>
+    /// <summary>Lists the slots of a real silo. All are reported as busy, because no task could start on them.</summary>
     private SiloSlotsReport CreateReport(IReadOnlyDictionary<string, int> workSlots) =>
         new()
         {
@@ -96,8 +96,10 @@ internal sealed class SimulatedSilo
                 from number in Enumerable.Range(0, kind.Value)
                 select new SlotReport
                 {
-                    Slot = $"{_name}/{Prefix}{kind.Key}:{number}",
-                    Accelerator = $"{Prefix}{kind.Key}",
+                    Slot = $"{_name}/{kind.Key}:{number}",
+                    Accelerator = kind.Key,
+                    Work = $"work/{_name}-{kind.Key}-{number}",
+                    Attempt = 1,
                 },
             ],
         };
