@@ -180,7 +180,7 @@ def test_an_onnx_flavor_is_served_and_other_flavors_say_how_to_serve_them(client
     client.set_registered_model_alias("Churn Model", "Champion", "2")
     assert silo.http("GET", "/api/v1/models/churn-model")[1]["aliases"] == {"champion": 2}
     assert client.get_registered_model("Churn Model").aliases == {"Champion": "2"}
-    with pytest.raises(MlflowException, match="would fail after this change"):
+    with pytest.raises(MlflowException, match="This change would break requests"):
         client.set_registered_model_alias("Churn Model", "champion", "3")
     assert mlflow.onnx.load_model("models:/Churn Model@champion").graph.node == fitted.graph.graph.node
     assert mlflow.sklearn.load_model("models:/Churn Model/latest").coef_.tolist() == fitted.model.coef_.tolist()
@@ -339,7 +339,7 @@ def test_a_stored_version_cannot_take_over_requests_without_a_version(client, si
     log_sklearn(fitted, "mixed")
     stored = "/api/v1/models/mixed/versions/2"
 
-    with pytest.raises(MlflowException, match="without a version are served by version 1"):
+    with pytest.raises(MlflowException, match="without a version, which version 1 currently serves"):
         client.set_registered_model_alias("mixed", "champion", "2")
     client.set_registered_model_alias("mixed", "challenger", "2")
     assert silo.http("POST", stored + "/propose", {})[0] == 200

@@ -160,7 +160,7 @@ internal sealed class NatsForwarder : IEventHandler
             + headers.Sum(header => $"{header.Key}: {header.Value}\r\n".Length);
         if (limit > 0 && bytes > limit)
             throw new InvalidInputException(
-                $"Event '{message.Id}' produces a message of {bytes} bytes, but the NATS server's limit is {limit}. Raise the server's max_payload, then retry the dead letter."
+                $"Event '{message.Id}' produces a message of {bytes} bytes, but the NATS server's limit is {limit}. Raise the server's max_payload, then retry the event from the dead-letter queue."
             );
         var acknowledged = await LimitAsync(
             $"Event '{message.Id}' could not be published on '{subject}'",
@@ -178,7 +178,7 @@ internal sealed class NatsForwarder : IEventHandler
             return;
         if (error.ErrCode == MessageTooLarge)
             throw new InvalidInputException(
-                $"Event '{message.Id}' produces a message of {bytes} bytes, which exceeds the limit of the stream for '{subject}'. Raise the stream's max_msg_size, then retry the dead letter."
+                $"Event '{message.Id}' produces a message of {bytes} bytes, which is too large for the NATS stream of subject '{subject}'. Raise the stream's max_msg_size, then retry the event from the dead-letter queue."
             );
         // The stream is full, or not itself: events wait.
         throw new UnavailableException(

@@ -15,11 +15,11 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<string[]> _datasets = command.Option<string[]>(
         "--dataset DATASET",
-        "A dataset to pass to the code, such as orders, orders@3 or NAME=orders@3; repeatable. The code reads it from $OML_DATA_DIR/NAME.parquet."
+        "A dataset to pass to the code, such as orders, orders@3 or NAME=orders@3; repeatable. The code reads the dataset from $OML_DATA_DIR/NAME.parquet."
     );
     private readonly Option<string?> _splitColumn = command.Option<string?>(
         "--split-column NAME",
-        "In each dataset passed to the code, add a column that names the row's split."
+        "Add a column with each row's split (train, validation or test) to the datasets that the code receives."
     );
     private readonly Option<string?> _environment = command.Option<string?>(
         "--environment NAME",

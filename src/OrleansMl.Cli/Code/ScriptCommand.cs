@@ -27,7 +27,7 @@ internal static class ScriptCommand
         arguments.Arity = ArgumentArity.ZeroOrMore;
         var workers = command.Option<int?>(
             "--workers",
-            "Number of parallel processes. Each process gets its own compute slot and torchrun's environment variables."
+            "Number of parallel processes. Each process runs in its own compute slot, with the same environment variables that torchrun sets."
         );
         var outputs = command.Option<string?>(
             "--output-dir FOLDER",

@@ -50,7 +50,7 @@ internal static class DatasetImportCommand
             ? null
             : command.Option<bool>(
                 "--reuse",
-                "If the same files were imported before, reuse those rows instead of reading the files again."
+                "If the same files were imported before, reuse the result of that import instead of reading the files again."
             );
         var id = command.Option<string?>(
             "--command-id ID",

@@ -36,11 +36,11 @@ internal static class DatasetPrivacyCommand
         );
         var delta = command.Option<double?>(
             "--delta",
-            "The total delta budget for all training runs on the dataset. If never set, it defaults to 0.0001."
+            "The total delta budget for all training runs on the dataset. Default: the current delta budget, or 0.0001 if there is none."
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows. Differential privacy does not protect this number. If never set, it is the actual row count, rounded to one significant digit."
+            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. If you have never set this option, the actual row count is used, rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",

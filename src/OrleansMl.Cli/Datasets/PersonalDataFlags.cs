@@ -31,7 +31,7 @@ internal static class PersonalDataFlags
             ),
             [PersonalDataAction.Redact] = command.Option<string[]>(
                 "--redact COLUMN",
-                "Replace the personal data inside this column's free text with placeholders, in this version and later ones; repeatable."
+                "Replace personal data in this text column with placeholders; repeatable. Later versions of the dataset are redacted too."
             ),
             [PersonalDataAction.Keep] = command.Option<string[]>(
                 "--keep COLUMN",

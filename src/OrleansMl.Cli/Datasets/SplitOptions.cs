@@ -65,7 +65,7 @@ internal static class SplitOptions
     public static Option<string?> AddTime(Command command) =>
         command.Option<string?>(
             "--time COLUMN",
-            "Column with each row's date or time. Models are validated on rows later than their training rows."
+            "Column with each row's date or time. Rows are split by time, so models are validated on newer rows than they were trained on."
         );
 
     /// <summary>Adds <c>--group</c> to a command.</summary>

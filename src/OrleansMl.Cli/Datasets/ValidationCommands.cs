@@ -17,7 +17,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "expect",
-            "Infer validation rules (expectations) from a dataset version, or set the rules that new rows must meet."
+            "Infer or set a dataset's expectations, which are the validation rules that new rows must meet."
         ).Examples(
             "oml dataset expect parcels > expected.yaml",
             "oml dataset expect parcels --set expected.yaml"
@@ -71,7 +71,7 @@ internal static class ValidationCommands
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Record the result on the dataset version: blocked if validation finds a blocking anomaly, otherwise passed."
+            "Mark the dataset version as blocked if it has a blocking anomaly, and as passed otherwise."
         );
         return command.Runs(async session =>
         {
@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version, which removes the rows that it added from the latest version."
+                "Block a dataset version. The rows that the blocked version added are removed from the dataset's latest version."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );
@@ -112,10 +112,10 @@ internal static class ValidationCommands
     public static Command Unblock() =>
         Unblock(
             "unblock",
-            "Unblock a dataset version, which restores its rows to the latest version."
+            "Unblock a dataset version. The unblocked rows are added back to the dataset's latest version."
         );
 
-    public static Command Bless() => Unblock("bless", "The earlier name of unblock.");
+    public static Command Bless() => Unblock("bless", "An older name for 'oml dataset unblock'.");
 
     private static Command Unblock(string name, string description) =>
         SetsVerdict(

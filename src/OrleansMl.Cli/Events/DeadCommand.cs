@@ -19,7 +19,7 @@ internal static class DeadCommand
         var discard = command.Option<bool>("--discard", "Discard the dead letters.");
         var letter = command.Option<string[]>(
             "--letter ID",
-            "Select dead letters by PARTITION-POSITION. Default: all."
+            "The ID of a dead letter to select, written as PARTITION-POSITION, for example 3-1041. Default: all."
         );
         letter.AllowMultipleArgumentsPerToken = true;
         command.Examples(

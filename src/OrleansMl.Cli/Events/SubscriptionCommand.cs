@@ -10,7 +10,7 @@ internal static class SubscriptionCommand
     public static Command Build() =>
         new Command(
             "subscription",
-            "Manage subscriptions, in which a model makes a prediction for each event of a topic."
+            "Manage subscriptions. A subscription sends each event of a topic to a model for prediction."
         )
         {
             Set(),
@@ -74,7 +74,7 @@ internal static class SubscriptionCommand
         );
         var position = command.Argument<string>(
             "POSITION",
-            "The new read position: earliest, latest, a time (ISO 8601), or partition positions."
+            "The new read position: earliest, latest, a time (ISO 8601), or a comma-separated position for each partition."
         );
         var recompute = command.Option<bool>(
             "--recompute",

@@ -58,7 +58,7 @@ internal static class TopicCommand
         );
         var backlog = command.Option(
             "--max-backlog",
-            "Publishers must wait when a consumer group falls this many events behind.",
+            "The maximum number of unread events per consumer group. When a group reaches this limit, publishers must wait.",
             otherwise: TopicSpec.Default.MaxBacklog
         );
         var hours = command.Option(
@@ -186,7 +186,7 @@ internal static class TopicCommand
         var topic = Topic(command);
         var from = command.Option(
             "--from",
-            "Where to start reading: earliest, latest, a time (ISO 8601), or partition positions.",
+            "Where to start reading: earliest, latest, a time (ISO 8601), or a comma-separated position for each partition.",
             otherwise: "earliest"
         );
         var limit = command.Option("--limit", "Maximum number of events.", otherwise: 100);

@@ -50,11 +50,11 @@ internal static class ExperimentCommand
         );
         var sort = command.Option<string[]>(
             "--sort KEY",
-            "A sort key, such as \"metrics.rmse ASC\"; default: newest first. You can repeat this option."
+            "A sort key, such as \"metrics.rmse ASC\"; default: newest first. Repeat this option to sort by several keys."
         );
         var columns = command.Option<string[]>(
             "--column KEY",
-            "Show this column, such as metrics.rmse, params.depth or tags.team. You can repeat this option."
+            "Show this column, such as metrics.rmse, params.depth or tags.team. Repeat this option to sort by several keys."
         );
         var limit = command.Option<int?>(
             "--limit",
@@ -121,7 +121,7 @@ internal static class ExperimentCommand
         );
         var experiments = command.Option<string[]>(
             "--experiment NAME",
-            "Look for the runs only in this experiment. You can repeat this option."
+            "Look for the runs only in this experiment. Repeat this option to sort by several keys."
         );
         command.Examples("oml experiment compare baseline deeper --experiment churn");
 

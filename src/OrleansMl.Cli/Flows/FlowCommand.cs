@@ -70,7 +70,7 @@ internal static class FlowCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Save only if this is the flow's current revision; 0 means the flow must not exist yet."
+            "Save the flow only if its current revision is REVISION. Use 0 to save only if the flow does not exist yet."
         );
         command.Examples($"oml flow set {Example} examples/flow.yaml");
         return command.Shows(
@@ -198,7 +198,7 @@ internal static class FlowCommand
         values.Aliases.Add("--value");
         var from = command.Option<string?>(
             "--from STEP",
-            "Start at this step. The preceding steps reuse the results of an earlier run."
+            "Start at this step. Steps before the starting step are not run again; their results come from an earlier run."
         );
         var of = command.Option<string?>(
             "--of RUN",

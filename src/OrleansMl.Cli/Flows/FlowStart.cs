@@ -18,7 +18,7 @@ internal static class FlowStart
         var name = Path.GetFileNameWithoutExtension(file).ToLowerInvariant();
         if (!ResourceName.IsValid(name) || name.Length > MaxName)
             throw new InvalidInputException(
-                $"--flow: '{name}' is not a valid flow name. The flow is named after the file, so rename the file using at most {MaxName} lower-case letters, digits, '.', '_' and '-'."
+                $"--flow: '{name}' is not a valid flow name. The flow's name comes from the file name. Rename the file, using at most {MaxName} lower-case letters, digits, '.', '_' and '-'."
             );
         var flow = await client.Flows.SetAsync(
             name,

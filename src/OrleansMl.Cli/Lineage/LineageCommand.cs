@@ -14,7 +14,7 @@ internal static class LineageCommand
         );
         var thing = command.Argument<string[]>(
             "THING",
-            "A model version (fashion@7 or fashion@champion), a dataset version (data fashion@3), a feature view (feature carriers), a labeling (labeling spam), a labeling function (function spam:has_link@2) or a task (work ID).",
+            "The item whose lineage to show. For a model version, write NAME@VERSION or NAME@ALIAS. For a dataset version, write 'data NAME@VERSION'. For a feature view, write 'feature NAME'. For a labeling, write 'labeling NAME'. For a labeling function, write 'function LABELING:FUNCTION@VERSION'. For a task, write 'work ID'.",
             arity: new ArgumentArity(1, 2)
         );
         var from = command.Option<bool>(

@@ -25,7 +25,7 @@ internal static class ModelFileCommands
         );
         var dataset = command.Option<string?>(
             "--dataset DATASET",
-            "The training data, as name or name@version: the reference for drift monitoring and explanations."
+            "The dataset that the model was trained on, as name or name@version. Drift monitoring and explanations use this dataset as their reference."
         );
         var labels = command.Option<string?>(
             "--labels A,B,…|FILE",
@@ -33,7 +33,7 @@ internal static class ModelFileCommands
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
-            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. 'all' selects every input whose type supports missing values. For tree models, these inputs are detected automatically."
+            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. 'all' selects every input whose type supports missing values. For tree models, support for missing values is detected automatically."
         );
         var sample = command.Option<string?>(
             "--sample FILE",
@@ -41,7 +41,7 @@ internal static class ModelFileCommands
         );
         var task = command.Option<string?>(
             "--task",
-            "The model's task. The default is classification if the model has class labels. Otherwise, the task is inferred from the ONNX graph."
+            "The model's task. The default is classification if the model has class labels. Without class labels, the task is inferred from the ONNX graph."
         );
         task.AcceptOnlyFromAmong("classification", "binary", "regression", "unknown");
         var source = command.Option<string?>(

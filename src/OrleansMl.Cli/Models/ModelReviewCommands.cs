@@ -19,7 +19,7 @@ internal static class ModelReviewCommands
         var off = command.Option<bool>("--off", "Don't require approval.");
         var owner = command.Option<string?>(
             "--owner NAME",
-            "Restrict who may approve or decline a version. By default, anyone who may change the served version can decide, but nobody can approve their own proposal."
+            "Restrict who may approve or decline a version. By default, everyone with permission to change the served version may approve versions. Nobody can approve their own proposal."
         );
         command.Examples("oml model review churn --owner ann", "oml model review churn --off");
         return command.Runs(async session =>
@@ -71,7 +71,7 @@ internal static class ModelReviewCommands
         );
         keep = command.Option<bool>(
             "--keep-alias",
-            "Leave the champion alias unchanged, so that a canary or flow can move the alias later."
+            "Approve the version without making it the champion. A canary rollout or a flow can promote the version later."
         );
         return command;
     }

@@ -51,7 +51,7 @@ internal static class TrafficCommand
     {
         var command = new Command(
             "set",
-            "Replace only the traffic section of the model's serving policy. Before the change applies, all serving silos load the model versions that the section uses."
+            "Replace only the traffic section of the model's serving policy. The new traffic settings take effect after all serving silos have loaded the required model versions."
         );
         var model = Model(command);
         var split = command.Option<string[]>(
@@ -64,7 +64,7 @@ internal static class TrafficCommand
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section. Requests then go to the model's champion, or to the latest version if there is no champion."
+            "Remove the traffic section. Without a traffic section, requests go to the model's champion, or to the latest version if there is no champion."
         );
         var force = command.Option<bool>(
             "--force",

@@ -16,7 +16,7 @@ internal static class DoctorCommand
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. If a silo is running in that folder, the checks use that silo's arguments and environment variables. Default: oml-data if it exists, otherwise the installed service's data folder."
+            "The silo's data folder. If the silo is running, the checks use its arguments and environment variables. Default: oml-data if it exists, otherwise the installed service's data folder."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(

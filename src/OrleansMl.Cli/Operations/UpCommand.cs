@@ -38,7 +38,7 @@ internal static class UpCommand
         );
         var flow = command.Option<string?>(
             "--flow FILE",
-            "Save and run the flow in this file. The flow is named after the file and may import files from the same folder."
+            "Save and run the flow in this file. The file name becomes the flow's name. The flow may import data from the folder that contains the flow file."
         );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",

@@ -13,7 +13,7 @@ internal static class ReportFlags
     {
         var full = command.Option<bool>(
             "--full",
-            "Analyze more rows, and add the analyses that need a compute slot: gradient attacks, integrated gradients and shadow models."
+            "Compute the full report, which uses more rows. The full report adds gradient attacks, integrated gradients and shadow models, which run in a compute slot."
         );
         var data = command.Option<string?>(
             "--data DATASET",
@@ -25,7 +25,7 @@ internal static class ReportFlags
         );
         var split = command.Option<string?>(
             "--split",
-            "The split to evaluate on. Default: the held-out rows if you evaluate on the training dataset, otherwise all rows."
+            "The split to evaluate on. By default, the report uses the held-out rows of the training dataset, or all rows of any other dataset."
         );
         split.AcceptOnlyFromAmong("test", "validation", "train", "all");
         var groups = command.Option<string[]>(

@@ -13,7 +13,7 @@ internal static class ThresholdOption
     public static Option<string?> AddTo(Command command) =>
         command.Option<string?>(
             "--threshold GOAL",
-            $"The decision threshold of a target with two classes, fixed or tuned: {Forms}."
+            $"The decision threshold for binary classification. Give a fixed threshold or a goal to tune the threshold for, such as {Forms}."
         );
 
     /// <summary>Converts the option to the value of the search document's key, which the gateway checks.</summary>

@@ -62,7 +62,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit with code 1 if the scores differ from those reported by training. The check allows no difference in accuracy."
+            "Exit with code 1 if the scores differ from those reported by training. The accuracy must match exactly."
         );
         var minimum = command.Option<double?>(
             "--min-accuracy 0…1",

@@ -113,7 +113,7 @@ internal static class PipelineCommand
     private static Argument<string> Name(Command command) =>
         command.Argument<string>(
             "PIPELINE",
-            "The pipeline's name. Use name@reference to show a specific version."
+            "The pipeline's name. With 'oml pipeline show', you can select a version by writing NAME@VERSION."
         );
 
     private static Argument<string> Document(Command command) =>

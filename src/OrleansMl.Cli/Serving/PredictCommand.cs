@@ -26,7 +26,7 @@ internal static class PredictCommand
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
             "--file FILE",
-            "A table or JSON file; - is standard input. For a table (CSV, Excel, Parquet, …), the output is the same table as CSV, with predictions added. JSON must be a list of objects or {\"instances\": […]}."
+            "A table or JSON file; - is standard input. If the input is a table (CSV, Excel, Parquet, …), the command adds the predictions as columns and writes the result as CSV. JSON must be a list of objects or {\"instances\": […]}."
         );
         var output = command.Option<string?>(
             "--output CSV",
@@ -53,7 +53,7 @@ internal static class PredictCommand
         );
         var baseline = command.Option(
             "--baseline",
-            "The baseline that --explain compares each feature value with: the feature's training mean, or zero.",
+            "The baseline for --explain: either each feature's mean in the training data, or zero.",
             otherwise: "mean"
         );
         baseline.AcceptOnlyFromAmong("mean", "zero");

@@ -50,7 +50,7 @@ internal static class ScheduleCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Save only if this is the schedule's current revision; 0 means the schedule must not exist yet."
+            "Save the schedule only if its current revision is REVISION. Use 0 to save only if the schedule does not exist yet."
         );
         command.Examples($"oml schedule set {Example} examples/batch-schedule.yaml");
         return command.Shows(

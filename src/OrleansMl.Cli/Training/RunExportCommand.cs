@@ -23,7 +23,7 @@ internal static class RunExportCommand
         );
         var folder = command.Option<string>(
             "--tensorboard DIR",
-            "The log directory. Each run is written to a subdirectory with its ID."
+            "The log directory. Each run is written to a subdirectory named after the run's ID."
         );
         folder.Required = true;
         command.Examples(

@@ -61,7 +61,7 @@ internal static class RunsCommand
         var command = new Command("ls", "List runs, newest first.");
         var status = command.Option<TrainingRunPhase[]>(
             "--status",
-            "List only runs with this status. You can repeat this option."
+            "List only runs with this status. Repeat this option to include several statuses."
         );
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
         command.Examples("oml runs ls", "oml runs ls --status failed --json");

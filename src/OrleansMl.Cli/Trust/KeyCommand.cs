@@ -185,6 +185,6 @@ internal static class KeyCommand
         RoleText.TryParse(text, out var project, out var role)
             ? (project, role)
             : throw new UnreachableException(
-                "An invalid role should have been rejected when the option was validated."
+                "Internal error: an invalid role passed the validation of --role."
             );
 }

@@ -33,7 +33,7 @@ internal static class ProjectCommand
     {
         var command = new Command(
             "create",
-            "Create a project. The project owns every resource whose name starts with 'NAME.'."
+            "Create a project. The project owns every resource whose name starts with the project's name and a dot, such as shop.orders."
         );
         var name = Name(command);
         var description = command.Option<string?>("--description TEXT", "What the project is for.");

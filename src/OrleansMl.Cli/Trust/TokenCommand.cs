@@ -7,7 +7,10 @@ namespace OrleansMl.Cli.Trust;
 internal static class TokenCommand
 {
     public static Command Build() =>
-        new Command("token", "Manage the tokens that Orleans clients use to call grains.")
+        new Command(
+            "token",
+            "Manage access tokens for .NET programs that connect to the cluster directly as Orleans clients."
+        )
         {
             Issue(),
             Rotate(),

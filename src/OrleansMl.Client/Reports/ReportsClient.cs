@@ -76,7 +76,7 @@ public sealed class ReportsClient : IReportsClient
             : throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Conflict,
-                $"Another request replaced the report on {summary.Model} before it was read. Request it again."
+                $"The report on {summary.Model} was replaced by a newer one before it could be downloaded. Request the report again."
             );
     }
 

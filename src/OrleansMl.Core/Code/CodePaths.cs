@@ -89,7 +89,7 @@ public sealed partial class CodePaths
         return start >= 0 && !_text.AsSpan(offset..start).Contains('\n')
             ? start
             : throw new InvalidInputException(
-                $"line {path.Line}: code: write the path '{path.Text}' on one line and without escapes."
+                $"line {path.Line}: the 'code' path '{path.Text}' must be written on one line and without escape sequences."
             );
     }
 

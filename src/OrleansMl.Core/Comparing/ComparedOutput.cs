@@ -45,7 +45,7 @@ internal sealed record ComparedOutput(
                 : [];
         if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
             throw new InvalidInputException(
-                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version in a flow, set 'if: any', which skips the comparison. Use the promotion step's condition to check the training metrics."
+                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. You can still check the training metrics in that step's condition."
             );
         var named = signature
             .Outputs.Select(output =>

@@ -132,7 +132,7 @@ public sealed record FeatureViewPlan
             && mentioned.FirstOrDefault(column => column.Kind is ColumnKind.Vector) is { } vector
         )
             throw new InvalidInputException(
-                $"Column '{vector.Name}' of {table} holds vectors, and a view with a topic cannot read vector columns. Put this column in a separate feature view that has no topic."
+                $"Column '{vector.Name}' of {table} holds vectors, which are not supported in a feature view that reads a topic. Put this column in a separate feature view that has no topic."
             );
         return new FeatureViewPlan
         {
@@ -181,7 +181,7 @@ public sealed record FeatureViewPlan
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature view can serve only scalars and vectors. Vectors support only the aggregation 'last'. Remove the feature or its aggregation."
+                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature must be a scalar, or a vector with the aggregation 'last'. Remove the feature or change its aggregation."
             );
     }
 

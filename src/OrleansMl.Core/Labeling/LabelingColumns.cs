@@ -103,7 +103,7 @@ public static partial class LabelingColumns
             { } taken
         )
             throw new InvalidInputException(
-                $"{dataset.Id} already has a column '{taken}'. If that column holds manual labels, set 'known_labels: {taken}'. Otherwise, choose another name for the label column with 'label'."
+                $"{dataset.Id} already has a column '{taken}'. If that column holds manual labels, set 'known_labels: {taken}'. Otherwise, set 'label' to a different column name for the new labels."
             );
     }
 

@@ -66,7 +66,7 @@ public static class PrivacyLedger
         return GetRemaining(next, policy) is (>= 0, >= 0)
             ? next
             : throw new ConflictException(
-                $"Runs on dataset '{dataset}' have already spent epsilon {next.SpentEpsilon} and delta {next.SpentDelta:0.##########}, and the privacy budget cannot be less than that. To stop further training, set the budget to the amount spent."
+                $"The privacy budget of dataset '{dataset}' cannot be less than the amount already spent: epsilon {next.SpentEpsilon} and delta {next.SpentDelta:0.##########}. To stop further training, set the budget to the amount spent."
             );
     }
 

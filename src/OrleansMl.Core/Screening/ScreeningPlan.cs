@@ -100,7 +100,7 @@ public sealed record ScreeningPlan(
         var kind = dataset.Schema.First(column => column.Name == job.Target).Kind;
         if (kind is not (ColumnKind.Text or ColumnKind.Integer or ColumnKind.Boolean))
             throw new InvalidInputException(
-                $"target: expected a column of class labels (strings, integers or booleans), but '{job.Target}' has the type {kind.ToString().ToLowerInvariant()}. For a regression target, read the residuals in 'oml model report'."
+                $"target: expected a column of class labels (strings, integers or booleans), but '{job.Target}' has the type {kind.ToString().ToLowerInvariant()}. To find wrong values in a regression target, look at the residuals in 'oml model report'."
             );
     }
 
@@ -112,7 +112,7 @@ public sealed record ScreeningPlan(
             .Sum(column => column.Count);
         if (labeled < MinRows || labeled < 5L * classes || classes > MaxClasses)
             throw new InvalidInputException(
-                $"Screening needs at least {MinRows} labeled rows and an average of 5 rows per class. It supports at most {MaxClasses:N0} classes. Column '{target}' of {dataset.Id} has {labeled:N0} labels in {classes:N0} classes."
+                $"Column '{target}' of {dataset.Id} cannot be screened: it has {labeled:N0} labels in {classes:N0} classes. Screening needs at least {MinRows} labeled rows, an average of 5 rows per class, and at most {MaxClasses:N0} classes."
             );
         if (dataset.Rows * classes > MaxPredictions)
             throw new InvalidInputException(

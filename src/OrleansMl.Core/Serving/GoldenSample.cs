@@ -25,7 +25,9 @@ public sealed record GoldenSample(
         {
             throw new InvalidDataException($"Invalid golden sample: {error.Message}", error);
         }
-        throw new InvalidDataException("Invalid golden sample: inputs or outputs are missing.");
+        throw new InvalidDataException(
+            "The model's stored test example (golden sample) has no inputs or no outputs."
+        );
     }
 
     /// <summary>The file's bytes.</summary>

@@ -104,7 +104,7 @@ public sealed class ClusterTokens(
         var subject = token.Claims.Subject;
         if (apiKeys.IsRevoked(id))
             throw new AccessRefusedException(
-                $"The API key '{subject}' ({id}), to which the token was issued, was revoked."
+                $"The token is no longer valid, because its API key '{subject}' ({id}) was revoked."
             );
         // A silo that has just started reads them in a moment; until then the signature is enough.
         if (apiKeys.IsOutOfDate)

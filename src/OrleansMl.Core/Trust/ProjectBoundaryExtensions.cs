@@ -43,7 +43,7 @@ public static class ProjectBoundaryExtensions
     {
         if (projects.Any && projects.OwnerOf($"{name}.x") != projects.OwnerOf(name))
             throw new InvalidInputException(
-                $"'{name}' is the name of a project, so it cannot be used for a flow or task. Choose another name, such as '{name}.main' in that project."
+                $"'{name}' is the name of a project, so it cannot be used for a flow or task. Choose another name, such as '{name}.main'."
             );
     }
 

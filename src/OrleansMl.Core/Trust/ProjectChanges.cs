@@ -91,7 +91,7 @@ public static class ProjectChanges
         bool HasPrefix(string text) => text.StartsWith(prefix, StringComparison.Ordinal);
         if (keys.FirstOrDefault(key => key.Models.Any(HasPrefix)) is { } limited)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: key '{limited.Name}' ({limited.Id}) is limited to the models {string.Join(", ", limited.Models)}. The key would lose access to names that begin with '{prefix}'. Revoke the key, or choose another project name."
+                $"Project '{name}' cannot be created: key '{limited.Name}' ({limited.Id}) is limited to the models {string.Join(", ", limited.Models)}. Models whose names begin with '{prefix}' would belong to the new project, so the key would lose access to them. Revoke the key, or choose another project name."
             );
         var shares = table.Find(ProjectSnapshot.DefaultName)!.Shares;
         if (shares.FirstOrDefault(share => HasPrefix(share.Name)) is { } shared)

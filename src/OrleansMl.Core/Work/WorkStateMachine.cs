@@ -133,7 +133,7 @@ public sealed record WorkStateMachine
             throw new ArgumentOutOfRangeException(
                 nameof(end),
                 end.Outcome,
-                "The outcome cannot be 'Running' or 'Succeeded', because the attempt ended without a result."
+                "A task attempt that ended without a result cannot be recorded as 'Running' or 'Succeeded'."
             );
 
         var closed = this with

@@ -18,7 +18,7 @@ internal sealed class IdxSource : IRowSource
         _classNames = [.. request.ClassNames];
         if (request.ColumnKinds.Keys.FirstOrDefault() is { } column)
             throw new InvalidInputException(
-                $"Column '{column}': column kinds cannot be set for an IDX import. To import the image labels as text instead of numbers, specify class names."
+                $"Column '{column}': column types cannot be set for an IDX import. If you want the labels as text instead of numbers, specify class names."
             );
         _pairs = IdxPair.Open(request.Files, options);
         try

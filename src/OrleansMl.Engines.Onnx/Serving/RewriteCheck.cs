@@ -44,7 +44,7 @@ internal static class RewriteCheck
                     : OnnxTensors.ToTensor(actual.Name, value, long.MaxValue, memory: null);
                 if (!TensorCloseness.IsClose(expected, actual, Tolerance, usual: 0))
                     throw new InvalidInputException(
-                        $"the model's graph had to be rewritten for serving, but the rewrite changed its output '{actual.Name}'. Export the model again with the ONNX converter option zipmap=False. If the model takes text, also set the locale {GraphRewrite.PortableLocale}."
+                        $"the model cannot be served: adapting its ONNX graph for serving changed the values of its output '{actual.Name}'. Export the model again with the ONNX converter option zipmap=False. If the model takes text, also set the locale {GraphRewrite.PortableLocale}."
                     );
             }
         }

@@ -237,7 +237,7 @@ internal sealed class TableFiller
                 var label = CategoryText.Of(_heads[head].Source, column, row) ?? "";
                 if (!_classes[head].TryGetValue(label, out var number))
                     throw new InvalidInputException(
-                        $"Column '{_heads[head].Column}' of {_dataset} has the label '{label}' in row {_place}, which is not in the dataset statistics. Import the dataset again."
+                        $"Column '{_heads[head].Column}' of {_dataset} has the label '{label}' in row {_place}, but the dataset's stored statistics do not list that label. Import the dataset again."
                     );
                 category.Classes[index][0] = number;
                 break;

@@ -106,7 +106,7 @@ internal sealed class ImportStep(
         );
         if (dataset?.Privacy is { IsPrivate: true })
             throw new InvalidInputException(
-                $"dataset '{ask.Dataset}' is private, so a flow cannot check which files were already imported. Append the files manually with 'oml dataset append'."
+                $"dataset '{ask.Dataset}' is private, so a flow cannot import files into it. Append the files manually with 'oml dataset append'."
             );
 
         var paths = ask.Files.SelectMany(pattern =>

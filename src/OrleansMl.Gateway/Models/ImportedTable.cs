@@ -103,7 +103,7 @@ internal static class ImportedTable
             List<string> own = [.. columns.Skip(next).Take((int)width)];
             if (name is not null && !own.Contains(name))
                 throw new InvalidInputException(
-                    $"columns: '{name}' matches the name of the input '{input.Name}', but is listed in the position of another input. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
+                    $"columns: '{name}' belongs to the model's input '{input.Name}', but is listed in the wrong position. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
                 );
             assigned.Add(ImportedColumns.Assign(input, own));
             next += own.Count;

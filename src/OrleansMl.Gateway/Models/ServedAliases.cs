@@ -25,7 +25,7 @@ internal static class ServedAliases
         var current = model.Aliases.GetValueOrDefault(alias, isChampion ? model.LatestVersion : 0);
         if (model.IsServable(current) && model.StoredVersions?.ContainsKey(version) == true)
             throw new ConflictException(
-                $"Requests {(isChampion ? "without a version" : $"for '{alias}'")} are served by version {current}, and would fail after this change. {model.ExplainNotServable(version)} {alternative}"
+                $"This change would break requests {(isChampion ? "without a version" : $"for '{alias}'")}, which version {current} currently serves. {model.ExplainNotServable(version)} {alternative}"
             );
     }
 }

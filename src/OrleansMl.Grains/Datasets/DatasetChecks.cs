@@ -49,7 +49,7 @@ internal static class DatasetChecks
 
         if (commit is { ParentShards: not null, AppendTo: null })
             throw new InvalidInputException(
-                $"dataset '{name}': the commit replaces a parent version's shards, but names no parent version to append to."
+                $"dataset '{name}': the request replaces the data files (shards) of an earlier version, but does not specify that version."
             );
         if (commit.NewShards.Count == 0)
             throw new InvalidInputException($"dataset '{name}': the commit contains no shards.");
@@ -88,7 +88,7 @@ internal static class DatasetChecks
             && !replaced.Select(s => s.Rows).SequenceEqual(parent.Shards.Select(s => s.Rows))
         )
             throw new InvalidInputException(
-                $"dataset {parent.Id}: expected a replacement for each of its {parent.Shards.Count} shards. Each replacement must have as many rows as the shard it replaces."
+                $"dataset {parent.Id}: the request must replace all {parent.Shards.Count} shards (data files) of this version, each with a shard that has the same number of rows."
             );
 
         if (parent.Schema.Count != commit.Schema.Count)

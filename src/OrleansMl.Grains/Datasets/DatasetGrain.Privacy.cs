@@ -39,7 +39,7 @@ internal sealed partial class DatasetGrain
             is true
             ? ReadVersionAsync(version, cancellationToken)
             : throw new AccessRefusedException(
-                $"Run '{run}' cannot read dataset '{Name}', because the run has not been charged to the privacy budget. Submit a new run."
+                $"Run '{run}' cannot read dataset '{Name}', because the dataset is private and no privacy budget was reserved for this run. Submit a new run."
             );
 
     public async Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken)

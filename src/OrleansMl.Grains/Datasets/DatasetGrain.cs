@@ -147,7 +147,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"Cannot protect dataset '{Name}' from deletion: expected the name of the task or model version that needs it, got '{hold.Holder}'."
+                $"Cannot mark dataset '{Name}' as in use: expected the name of the task or model version that uses the dataset, got '{hold.Holder}'."
             );
 
         var state = _state.Current;

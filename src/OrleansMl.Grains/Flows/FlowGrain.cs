@@ -167,7 +167,7 @@ internal sealed class FlowGrain(
                     request.Of
                     ?? State.Job
                     ?? throw new InvalidInputException(
-                        $"from: flow '{Name}' has not run yet, so the steps before '{from}' have no results to reuse."
+                        $"from: flow '{Name}' has not run yet, so it cannot start at step '{from}'. Run the whole flow first, so that the earlier steps have results to reuse."
                     ),
             };
         }

@@ -93,7 +93,7 @@ internal sealed class FlowTriggerSources(IGrainFactory grains)
                 var path = $"{upstream} → {current.Path}";
                 if (upstream == flow)
                     throw new InvalidInputException(
-                        $"triggers: these flows would trigger each other in an endless cycle: {path}. Trigger the first of these flows with a schedule instead."
+                        $"triggers: these flows would trigger each other in an endless cycle: {path}. To break the cycle, trigger one of these flows with a schedule instead."
                     );
                 if (!visited.Add(upstream))
                     continue;

@@ -90,7 +90,7 @@ internal sealed partial class ModelGrain
             return Snapshot();
         if (proposal.IsApproved is { } decided)
             throw new ConflictException(
-                $"{proposal.DecidedBy} has already {(decided ? "approved" : "declined")} {Name}@{version}. Propose the version again, or point the alias at another version."
+                $"{proposal.DecidedBy} has already {(decided ? "approved" : "declined")} {Name}@{version}. To change that decision, propose the version again. To serve a different version, move the alias."
             );
 
         var caller = ChangeNotes.CallerOr(by);

@@ -33,7 +33,7 @@ internal static class ScoringSpecs
             );
         if (spec.Request is not null && (spec.Output is not null || spec.Keep.Count > 0))
             throw new InvalidInputException(
-                $"job '{id}': 'output' and 'keep' only apply when scoring a dataset. This job scores an inference request, so remove them."
+                $"job '{id}': 'output' and 'keep' only apply when scoring a dataset, but this job runs a single inference request. Remove 'output' and 'keep'."
             );
         if (spec.Split is not null && !DatasetSplits.Names.Contains(spec.Split))
             throw new InvalidInputException(

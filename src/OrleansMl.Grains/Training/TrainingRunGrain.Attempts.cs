@@ -123,7 +123,7 @@ internal sealed partial class TrainingRunGrain
         {
             DeactivateAsStale(error, attempt);
             throw new UnavailableException(
-                $"Run '{Id}' has restarted, and this request was routed to the run's previous attempt. Retry the request.",
+                $"Run '{Id}' restarted while this request was being processed. Retry the request.",
                 error
             );
         }

@@ -149,7 +149,7 @@ public sealed class CodeInputs(
         catch (ArtifactNotFoundException error)
         {
             throw new NotFoundException(
-                $"The file {saved.Name} cannot be restored, because no running silo has it. Restart the silo that saved it and resume the task. To let any silo restore checkpoints, configure a shared artifact store.",
+                $"The file {saved.Name} cannot be restored, because no running silo has it. Restart the silo that saved the file, then resume the task. To avoid this error in the future, configure a shared artifact store.",
                 error
             );
         }

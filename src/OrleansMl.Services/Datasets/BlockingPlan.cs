@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"{newest!.Id} still contains the blocked rows. They cannot be removed, because the dataset would then be empty. Delete {newest.Id} first."
+                $"The blocked rows cannot be removed from {newest!.Id}, because the dataset would then be empty. Delete {newest.Id} first."
             );
     }
 
@@ -209,7 +209,7 @@ internal sealed class BlockingPlan(
                 return $"Its rows are already in the dataset: {Id(later.Key)} imported them again.";
             if (sharesFile || overlap.IsRepetition)
                 throw new ConflictException(
-                    $"{version.Id} was not unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)}, so unblocking would duplicate those rows. Block {Id(later.Key)} first, or append only the missing rows."
+                    $"{version.Id} was not unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)} and would appear twice. Block {Id(later.Key)} first, or append only the missing rows."
                 );
         }
         return null;
@@ -222,7 +222,7 @@ internal sealed class BlockingPlan(
             && version.Shards.All(shard => shard.GetImportVersion() != version.Id.Version)
         )
             throw new ConflictException(
-                $"{version.Id} imported no rows of its own (its source is: {version.Source}). Block or unblock the version that imported the rows."
+                $"{version.Id} imported no rows of its own: it reuses the rows of earlier versions ({version.Source}). Block or unblock the version that first imported the rows."
             );
     }
 
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} contains {version.Source}. Later versions contain the same rows, so this version cannot be blocked or unblocked separately."
+                $"{version.Id} cannot be blocked or unblocked separately, because later versions contain the same {version.Source}."
             );
     }
 

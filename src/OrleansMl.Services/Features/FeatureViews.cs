@@ -88,7 +88,7 @@ public sealed class FeatureViews(
         // A vector column cannot hold a missing value, which a row with an unknown key would need.
         if (names.Count == 0 || names.Any(name => view.IsArray(view.PlaceOf(name))))
             throw new InvalidInputException(
-                $"The array features of {view.Id} can be read online, but not joined to the rows of a dataset. Choose other features, or select a single array element, for example json_extract(NAME, '$[0]')."
+                $"The array features of {view.Id} cannot be joined to a dataset; they are available only for online lookups. Choose other features, or select a single array element, for example json_extract(NAME, '$[0]')."
             );
         return
         [
@@ -382,7 +382,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Specify the model itself as the source, or use a view that reads a dataset or topic."
+                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. As the source, specify either the model itself or a view that reads a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [

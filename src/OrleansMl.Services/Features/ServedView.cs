@@ -82,7 +82,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
             return Compute(parts, at, asked, ref sink);
         if (File is null)
             throw new InvalidInputException(
-                $"The features of {View.Id} are predictions of {View.Model} and cannot be looked up by key. Send the row to that model instead."
+                $"The features of {View.Id} are predictions of {View.Model} and cannot be looked up by key. Request a prediction from that model instead."
             );
         var plan = View.Plan!;
         var spelt = new string?[parts.Count];

@@ -111,7 +111,7 @@ public sealed class TopicTables(
             : TopicSchema.Widen(latest, parsed.Rows, view);
         if (schema.All(column => column.Name != FeatureColumns.Published) && view.Known is null)
             throw new InvalidInputException(
-                $"{latest!.Id} has no column '{FeatureColumns.Published}'. The feature view needs the time at which each row became available. Add the missing column to the dataset, or specify another column in available_at."
+                $"{latest!.Id} has no column '{FeatureColumns.Published}', which tells the feature view when each row became available. Add this column to the dataset, or specify another timestamp column in available_at."
             );
         var widened = latest?.Schema.Except(schema).ToList() ?? [];
         var toText = widened.FindAll(was =>

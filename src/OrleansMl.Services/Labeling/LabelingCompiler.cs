@@ -158,7 +158,7 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"use: '{reference}' refers to this labeling itself. Specify a function of another labeling, or an earlier version of the function, such as {user}:FUNCTION@1."
+                $"use: '{reference}' refers to the labeling that you are saving. Specify a function of another labeling, or add the number of an earlier version, such as {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);

@@ -84,7 +84,7 @@ public sealed class Labelings(
                 );
                 if (bound.Columns.Any(column => column.Name == labeling.KnownLabels))
                     throw new InvalidInputException(
-                        $"The function reads '{labeling.KnownLabels}', the column of known labels, so the function's measured accuracy would be meaningless. Use other columns."
+                        $"A labeling function must not read '{labeling.KnownLabels}', the column of known labels, because its accuracy is measured against that column. Use other columns."
                     );
 
                 functions.Add(bound);

@@ -113,7 +113,7 @@ internal sealed class ModelVoter(
 
         return classes.FindPredicted(label)
             ?? throw new InvalidInputException(
-                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. Set 'predicts' to one of the model's classes. Set 'vote' to the label that such predictions should get."
+                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. To map a prediction to a label, set 'predicts' to the model's class and 'vote' to the label."
             );
     }
 

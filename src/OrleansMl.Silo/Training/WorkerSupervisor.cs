@@ -91,7 +91,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
                     // A newer attempt of the same run proves that the one at work is stale.
                     if (current.Assignment.Run != assignment.Run)
                         throw new ConflictException(
-                            $"Slot '{slot}' is busy with attempt {current.Assignment.Attempt} of run '{current.Assignment.Run}': expected an idle slot for run '{assignment.Run}'."
+                            $"Run '{assignment.Run}' cannot start: slot '{slot}' is busy with attempt {current.Assignment.Attempt} of run '{current.Assignment.Run}'."
                         );
                     current.Kill(AttemptVerdict.Stale);
                 }

@@ -241,7 +241,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (done != commit.Retried.Count || failed != again.Count)
             throw new StaleAttemptException(
-                $"The dead-letter events of group '{lease.Group}' in partition {lease.Partition} have already been processed or discarded. Fetch again."
+                $"The dead-letter events of group '{lease.Group}' in partition {lease.Partition} have already been processed or discarded. Fetch the group's events again."
             );
     }
 

@@ -110,7 +110,7 @@ internal sealed class SqlEventLog(
                 {
                     if (group.Topic == topic || group.Output == topic)
                         throw new ConflictException(
-                            $"Topic '{topic}' is used by group '{group.Group}' of topic '{group.Topic}'. Delete that group first."
+                            $"Topic '{topic}' is used by consumer group '{group.Group}', which reads topic '{group.Topic}'. Delete that group first."
                         );
                 }
                 foreach (var table in TopicTables)

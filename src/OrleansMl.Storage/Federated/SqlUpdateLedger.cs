@@ -88,7 +88,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
                 return phase is not null && Convert.ToInt32(phase) != Open
                     ? 0
                     : throw new ConflictException(
-                        $"Leaf {result.Leaf} of round {round} of job '{job}' {(phase is null ? "does not exist or was deleted" : "is still accepting updates")}. A leaf aggregator must stop accepting updates before its result can be stored."
+                        $"Cannot store the result of aggregator {result.Leaf} for round {round} of job '{job}', because that aggregator {(phase is null ? "does not exist or was deleted" : "is still accepting updates")}."
                     );
             },
             cancellationToken

@@ -18,7 +18,7 @@ internal sealed class SqlCatalog(Database database) : ICatalog
         var bytes = Encoding.UTF8.GetByteCount(entry.Summary);
         if (bytes > MaxSummaryBytes)
             throw new InvalidInputException(
-                $"The catalogue summary of {entry.Kind} '{entry.Key}' has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Omit fields that are not shown in lists."
+                $"Cannot store the summary of {entry.Kind} '{entry.Key}': it has {bytes} bytes, which exceeds the limit of {MaxSummaryBytes}. Shorten the summary."
             );
         return database.RunGroupedAsync(
             "write the catalogue",

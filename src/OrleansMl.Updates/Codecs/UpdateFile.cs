@@ -49,7 +49,11 @@ public sealed class UpdateFile : IDisposable
         {
             0 => "",
             1 => "control/",
-            _ => throw new ArgumentOutOfRangeException(nameof(set), set, "The set must be 0 or 1."),
+            _ => throw new ArgumentOutOfRangeException(
+                nameof(set),
+                set,
+                "The array set must be 0 (weight changes) or 1 (control variates)."
+            ),
         };
 
     /// <summary>The longest file that can be right: what is longer may be refused before it is read.</summary>
@@ -173,7 +177,7 @@ public sealed class UpdateFile : IDisposable
         }
         if (found.Count > 0)
             throw new InvalidDataException(
-                $"The update has an unexpected array '{found.Keys.Order(StringComparer.Ordinal).First()}' that is not in the plan."
+                $"The update has an unexpected array '{found.Keys.Order(StringComparer.Ordinal).First()}' that is not in the plan for this round."
             );
         return new UpdateFile(source, layout, codec, entries, arrays.Length / sets);
     }

@@ -174,7 +174,7 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"Tensor '{entry.Name}' spans bytes {entry.Begin} to {entry.End}; expected it to start at {place} and end by {bytes} (the end of the data)."
+                    $"Tensor '{entry.Name}' spans bytes {entry.Begin} to {entry.End}, but it must start at byte {place} and must not extend past the end of the data at byte {bytes}."
                 );
             place = entry.End;
             var size = entry.Bytes();

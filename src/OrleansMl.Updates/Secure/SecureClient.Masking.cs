@@ -43,7 +43,7 @@ public sealed partial class SecureClient
         var hash = SHA256.HashData(ring);
         if (_masked is not null && !_masked.AsSpan().SequenceEqual(hash))
             throw new SecureFailedException(
-                $"A different update was already masked for {_group.Name}. Resend the original update. Reusing the masks would reveal the difference between the two updates."
+                $"A different update was already masked for {_group.Name}, and masking a second one would reveal the difference between the two. Resend the original update."
             );
         _masked = hash;
         _answers[(int)SecureStep.Update] = answer.ToArray();

@@ -111,7 +111,7 @@ public sealed partial class SecureServer
                 return secret;
         }
         throw new SecureFailedException(
-            $"{_group.Name}: the shares of device {device}'s secret are inconsistent; some of the device's {count} neighbours sent invalid shares. The sum cannot be unmasked."
+            $"{_group.Name}: the sum of the updates cannot be unmasked, because some of the {count} neighbours of device {device} sent invalid secret shares."
         );
     }
 

@@ -54,7 +54,7 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
         var rows = (await Silo.Oml("dataset", "rows", "feast-joined")).Done().Out;
         Assert.Contains("rate", rows);
         Assert.DoesNotContain("embedding", rows);
-        Assert.Contains("can be read online, but not joined", rejected.Error);
+        Assert.Contains("cannot be joined to a dataset", rejected.Error);
 
         async Task<OmlRun> JoinAsync(string features) =>
             await Silo.Oml(
@@ -81,7 +81,7 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
 
         var saved = await Silo.Oml("feature", "save", "feast-streamed", view);
 
-        Assert.Contains("a view with a topic cannot read", saved.Error);
+        Assert.Contains("not supported in a feature view that reads a topic", saved.Error);
     }
 
     [Fact]

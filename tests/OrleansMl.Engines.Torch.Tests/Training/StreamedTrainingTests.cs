@@ -137,7 +137,7 @@ public sealed class StreamedTrainingTests : IDisposable
         var error = Assert.Throws<InvalidInputException>(() =>
             Train(Sorted(new MemoryDataset(3_000)), Network + "cross_validation: 3")
         );
-        Assert.Contains("Train without 'cross_validation'", error.Message);
+        Assert.Contains("train without 'cross_validation'", error.Message);
         Assert.Contains("Workers:MemoryLimitBytes", error.Message);
     }
 

@@ -22,11 +22,11 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "The file from which device secrets are derived. It is created if missing. Reuse the file to simulate the same devices. Default: new devices each time."
+            "A file that determines the simulated devices' credentials. The file is created if it does not exist. Reuse the file to simulate the same devices. Default: new devices each time."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",
-            "The operator's enrolment token for new devices. Default: OML_ENROLMENT; not needed on loopback."
+            "The operator's enrolment token for new devices. Default: the OML_ENROLMENT environment variable. No token is needed if the cluster is reached through localhost."
         );
         command.Examples(
             "oml train examples/federated-start.yaml --follow && oml fl simulate examples/simulate-fashion.yaml",

@@ -10,7 +10,7 @@ internal static class ManualLabelCommands
 {
     private const string CountText = "Number of rows, 1 to 200.";
     private const string OutputText =
-        "Write the rows to a CSV file. Fill in its column 'label', and import it.";
+        "Write the rows to a CSV file. Enter your labels in the file's 'label' column, then load the file with 'oml label import'.";
 
     public static IEnumerable<Command> All() =>
         [Next(), Set(), Review(), Progress(), Agreement(), Import(), Export()];
@@ -25,7 +25,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var order = command.Option(
             "--order",
-            "How rows are chosen. 'test' draws test rows at random; 'overlap' lists rows that other people have labeled, to measure agreement.",
+            "How rows are chosen. The order 'test' draws random rows from the test split. The order 'overlap' lists rows that other people have already labeled, so that agreement can be measured.",
             otherwise: "active"
         );
         order.AcceptOnlyFromAmong([
@@ -54,7 +54,7 @@ internal static class ManualLabelCommands
         var name = Name(command);
         var row = command.Argument<string>(
             "ROW",
-            "The row's ID, or its key value if the labeling has one key column."
+            "The ID of the row to label. If a single key column identifies the rows, you can pass the row's key instead."
         );
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
@@ -67,7 +67,7 @@ internal static class ManualLabelCommands
         );
         var remove = command.Option<bool>(
             "--remove",
-            "Remove your label from the row, or undo --skip. With --decide, remove the review decision."
+            "Remove your label from the row, or undo --skip. Combine --remove with --decide to remove the final label that a reviewer chose."
         );
 
         return command.Runs(async session =>
@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "Which batch of labeled rows to check for wrong labels. Each batch has about 20,000 rows.",
+            "The number of the batch to check for wrong labels. Labeled rows are checked in batches of about 20,000.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);
@@ -199,7 +199,7 @@ internal static class ManualLabelCommands
         var file = command.Argument<string>("FILE", "The file to write.");
         var resolved = command.Option<bool>(
             "--resolved",
-            "Write one final label per row instead of every person's label. A row is omitted if its most frequent labels are tied."
+            "Write one final label per row instead of every person's label. A row is left out if two labels tie for the most votes."
         );
 
         return command.Runs(async session =>

@@ -41,7 +41,7 @@ public sealed class ExampleSet
     {
         if (width < 1 || count < 1 || inputs.Length != (long)width * count)
             throw new ArgumentException(
-                $"{count} examples of {width} values need {(long)width * count} inputs, got {inputs.Length}.",
+                $"Expected {(long)width * count} input values ({count} examples with {width} values each), got {inputs.Length}.",
                 nameof(inputs)
             );
         (_inputs, Width, Count) = (inputs, width, count);

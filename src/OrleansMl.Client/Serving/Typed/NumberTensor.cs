@@ -45,7 +45,7 @@ internal static class NumberTensor
             "FP32" => To<T, float>(values, tensor),
             "FP64" => To<T, double>(values, tensor),
             _ => throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} does not accept numbers{(tensor.Datatype == "BF16" ? " of a .NET type: pass its raw bytes in a tensor" : "")}."
+                $"{ModelText.Of(tensor)} does not accept numbers{(tensor.Datatype == "BF16" ? ", because .NET has no BF16 type. Pass the raw bytes in a tensor instead" : "")}."
             ),
         };
 

@@ -49,7 +49,7 @@ public static class PersonalDataChecks
             var action = remembered?.GetValueOrDefault(name);
             if (PersonalDataPlan.Protects(action) && ActionOf(commit.PersonalData, name) is null)
                 throw new InvalidInputException(
-                    $"Dataset '{dataset}' is set to {PersonalDataPlan.Verb(action!.Value)} column '{name}', but the new rows contain that column's original values. Add the rows with an import, which protects the column automatically."
+                    $"Dataset '{dataset}' is set to {PersonalDataPlan.Verb(action!.Value)} column '{name}', but the new rows contain the column's unprotected values. Import the rows instead: an import protects the column automatically."
                 );
         }
     }

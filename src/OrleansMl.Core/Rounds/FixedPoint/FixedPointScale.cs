@@ -38,7 +38,7 @@ public static class FixedPointScale
         );
         if (bits < LeastBits)
             throw new ArgumentException(
-                $"Summing the updates in fixed-point arithmetic would round away small weight changes. {updates} updates with coefficients up to {maxCoefficient} and values up to {maxValue} allow a resolution of only 2^{-bits}. The resolution must be 2^-{LeastBits} or finer. Reduce the maximum examples per update or the number of updates.",
+                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. Reduce the number of updates or the maximum examples per update. The sum has {updates} updates, with coefficients up to {maxCoefficient} and values up to {maxValue}.",
                 nameof(maxCoefficient)
             );
         // Finer than this nothing is gained, and 2^bits stays a usual number.

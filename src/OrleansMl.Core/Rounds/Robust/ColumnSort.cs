@@ -35,7 +35,7 @@ internal static class ColumnSort
         )
             throw new ArgumentOutOfRangeException(
                 nameof(column),
-                $"Cannot read a tile of {count} rows at column {column} from a buffer of {rows.Length} floats with a row stride of {stride}."
+                $"The block of {count} rows at column {column} is out of range: the buffer has {rows.Length} floats, with {stride} floats per row."
             );
         ref var source = ref Unsafe.As<float, int>(ref MemoryMarshal.GetReference(rows));
         ref var target = ref MemoryMarshal.GetReference(tile);

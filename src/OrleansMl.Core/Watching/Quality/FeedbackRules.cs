@@ -90,7 +90,7 @@ public static class FeedbackRules
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)
                 throw new InvalidInputException(
-                    $"{place}.prediction: {prediction} was not issued by this model: the ID contains an unknown experiment number or a future timestamp."
+                    $"{place}.prediction: {prediction} was not issued by this model: the ID contains an unknown experiment number or a future timestamp. Send the ID exactly as the X-Prediction-Id header returned it."
                 );
             return new FeedbackEntry(
                 outcome.Id ?? prediction.ToString(),

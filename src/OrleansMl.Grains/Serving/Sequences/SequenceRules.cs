@@ -38,7 +38,7 @@ internal static class SequenceRules
             return new(SequenceMove.Repeat, applied);
         if (applied is not null)
             throw new ConflictException(
-                $"{Name(state, request)}: an earlier request (step {applied.Step}) had the same 'id' or 'sequence_step' but different content. Give each new request a unique id. A retry must have the same content as the original request."
+                $"{Name(state, request)}: an earlier request (step {applied.Step}) had the same 'id' or 'sequence_step' but different content. To send a new request, use a new id and step. To retry, send the original request unchanged."
             );
 
         if (state.Runs(now))
@@ -193,7 +193,7 @@ internal static class SequenceRules
             bytes += output.Data.Length;
             if (bytes > policy.MaxStateBytes)
                 throw new InvalidInputException(
-                    $"The request was not applied: the resulting state exceeds {policy.MaxStateBytes} bytes (sequences.maxStateBytes). Output '{output.Name}' brings the state to {bytes} bytes."
+                    $"The request was not applied: output '{output.Name}' would grow the sequence's state to {bytes} bytes, which exceeds {policy.MaxStateBytes} bytes (sequences.maxStateBytes)."
                 );
             next[i] = state with
             {

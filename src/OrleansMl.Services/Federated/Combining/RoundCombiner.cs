@@ -86,7 +86,7 @@ public static class RoundCombiner
         foreach (var sum in input.Sums)
             if (sum.Elements != elements || sum.Sets != strategy.Sums)
                 throw new ArgumentException(
-                    $"A partial aggregate of the round has {sum.Sets} sums of {sum.Elements} elements, but {strategy.Name} expects {strategy.Sums} sums of {elements} elements.",
+                    $"The summed device updates have the wrong size: {strategy.Name} expects {strategy.Sums} arrays of {elements} elements, got {sum.Sets} arrays of {sum.Elements} elements.",
                     nameof(input)
                 );
     }

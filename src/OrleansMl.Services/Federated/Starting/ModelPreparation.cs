@@ -149,7 +149,7 @@ internal sealed class ModelPreparation(
         return shared.Count > 0
             ? shared
             : throw new InvalidInputException(
-                $"All {source.Header.Entries.Count} tensors of {id} are excluded from aggregation, so devices would have nothing to share. Remove entries from 'personal', which lists {string.Join(", ", personal)}."
+                $"All {source.Header.Entries.Count} tensors of {id} are marked as personal, so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
             );
     }
 

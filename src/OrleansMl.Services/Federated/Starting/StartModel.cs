@@ -63,7 +63,7 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
         );
         if (!same)
             throw new InvalidDataException(
-                $"New weights cannot be written into the model file of {version.Id}, because the file does not match the weights stored separately for that version."
+                $"Federated training cannot start from {version.Id}, because the version's ONNX file does not match its weights file."
             );
     }
 

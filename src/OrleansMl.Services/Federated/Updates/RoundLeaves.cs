@@ -21,7 +21,7 @@ internal static class RoundLeaves
             && int.TryParse(leaf, NumberStyles.None, CultureInfo.InvariantCulture, out var l)
             ? (job, r, l)
             : throw new ArgumentException(
-                $"Expected a leaf key such as 'job/3/0', got '{key}'.",
+                $"Expected an aggregator key of the form JOB/ROUND/INDEX, such as 'job/3/0', got '{key}'.",
                 nameof(key)
             );
     }

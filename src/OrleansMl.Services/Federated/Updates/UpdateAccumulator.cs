@@ -84,7 +84,7 @@ internal sealed partial class UpdateAccumulator(
         }
         if (_folds.Count != rows.Count)
             throw new InvalidOperationException(
-                $"Leaf {leaf} of round {form.Plan.Round} of '{form.Plan.Job}' summed {_folds.Count} updates, but its ledger lists {rows.Count}."
+                $"In round {form.Plan.Round} of job '{form.Plan.Job}', aggregator {leaf} summed {_folds.Count} updates, but the database lists {rows.Count} accepted updates."
             );
         return _sum!;
     }

@@ -249,7 +249,7 @@ internal sealed class PipelineRun(
                 return input;
         }
         throw new InvalidOperationException(
-            $"Step '{node.Step}' has no input that reads value slot {slot}."
+            $"Internal error: pipeline step '{node.Step}' has no input for intermediate value {slot}."
         );
     }
 

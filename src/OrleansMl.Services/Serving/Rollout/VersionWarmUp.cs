@@ -67,7 +67,7 @@ public sealed class VersionWarmUp(
             );
         if (silent.Count > 0)
             throw new UnavailableException(
-                $"Not every silo responded while model version {version} was being loaded, so nothing was changed. {string.Join(' ', silent)} The cluster detects a failed silo within seconds; try again."
+                $"Not every silo responded while model version {version} was being loaded, so nothing was changed. {string.Join(' ', silent)} Wait a few seconds for the cluster to detect any failed silo, then try again."
             );
     }
 

@@ -48,6 +48,6 @@ class ReportCalls(DatasetCalls):
         report = read_report(self._transport, version, full=full)
         if report is None or report.raw["createdAt"] != task.result["createdAt"]:
             raise ConflictError(
-                f"Another request replaced the report on {version} before it was read. Repeat the call."
+                f"The report on {version} was replaced by a newer one before it could be downloaded. Repeat the call."
             )
         return report

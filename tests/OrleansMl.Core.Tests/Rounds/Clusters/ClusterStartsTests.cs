@@ -59,7 +59,7 @@ public sealed class ClusterStartsTests : IDisposable
 
         var error = Assert.Throws<InvalidDataException>(() => Write(start, 2, seed: 7));
 
-        Assert.Contains("would stay identical", error.Message);
+        Assert.Contains("All initial weights are 0", error.Message);
     }
 
     [Fact]

@@ -123,10 +123,13 @@ public sealed class SafetensorsFileTests : IDisposable
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""",
-        "expected it to start at 0"
+        "it must start at byte 0"
     )]
     [InlineData("""{"a":{"dtype":"F32","shape":[2],"data_offsets":[8,0]}}""", "spans bytes 8 to 0")]
-    [InlineData("""{"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]}}""", "and end by 8")]
+    [InlineData(
+        """{"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]}}""",
+        "the end of the data at byte 8"
+    )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""",
         "'b' spans bytes 0 to 4"

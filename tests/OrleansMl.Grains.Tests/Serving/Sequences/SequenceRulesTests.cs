@@ -29,7 +29,7 @@ public sealed class SequenceRulesTests
 
         Assert.Contains("exceeds 3 bytes", error.Message, StringComparison.Ordinal);
         Assert.Contains(
-            "'total_out' brings the state to 4 bytes",
+            "'total_out' would grow the sequence's state to 4 bytes",
             error.Message,
             StringComparison.Ordinal
         );
