@@ -23,7 +23,7 @@ internal static class BenchCommand
         if (Parse(args, benches.Keys) is not var (names, options))
         {
             await Console.Error.WriteLineAsync(
-                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION] [--only PART] [--python PATH] [--keep DIR]"
+                $"Usage: scripts/bench {string.Join('|', benches.Keys)}|{All} [--rounds N (at least 1, {BenchOptions.LeastRounds} to count)] [--data DIR] [--reference FILE] [--more YAML] [--scale FRACTION] [--only PART] [--python PATH] [--keep DIR] [--installed DIR] [--baseline DIR]"
             );
             return 2;
         }
@@ -110,6 +110,10 @@ internal static class BenchCommand
                 options = options with { Only = value };
             else if (key == "--python")
                 options = options with { Python = value };
+            else if (key == "--installed")
+                options = options with { Installed = value };
+            else if (key == "--baseline")
+                options = options with { Baseline = value };
             else if (key == "--keep")
                 options = options with { Keep = Path.GetFullPath(value) };
             else

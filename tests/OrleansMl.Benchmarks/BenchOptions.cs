@@ -20,6 +20,12 @@ internal sealed record BenchOptions(int Rounds, string Data)
     /// <summary>A new folder in which the console benchmark leaves its silo's data and its screenshots; null keeps nothing.</summary>
     public string? Keep { get; init; }
 
+    /// <summary>The installation whose startup is measured; null: this checkout's Release build.</summary>
+    public string? Installed { get; init; }
+
+    /// <summary>The installation of an earlier release that startup is compared with.</summary>
+    public string? Baseline { get; init; }
+
     /// <summary>The Python that has the peers' packages. Default: <c>OML_PYTHON</c>, or else <c>python3</c>.</summary>
     public string Python { get; init; } =
         Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } path ? path : "python3";
