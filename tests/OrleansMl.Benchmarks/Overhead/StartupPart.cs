@@ -119,7 +119,10 @@ internal static partial class StartupPart
                 await File.ReadAllBytesAsync(record, cancellationToken)
             );
             var url = written.RootElement.GetProperty("url").GetString()!;
-            var seconds = await TimeAsync([programs.Oml, "status", "--url", url], cancellationToken);
+            var seconds = await TimeAsync(
+                [programs.Oml, "status", "--url", url],
+                cancellationToken
+            );
             seconds += CpuSecondsWithChildren(silo.Id);
 
             if (stopsCleanly)
