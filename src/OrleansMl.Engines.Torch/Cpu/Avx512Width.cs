@@ -22,6 +22,6 @@ internal readonly unsafe struct Avx512Width : IVectorWidth<Vector512<float>>
     ) => Vector512.MultiplyAddEstimate(left, right, addend);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static void AddTo(float* target, Vector512<float> value) =>
-        (Vector512.Load(target) + value).Store(target);
+    public static void StoreSum(Vector512<float> value, float* addend, float* target) =>
+        (Vector512.Load(addend) + value).Store(target);
 }

@@ -22,6 +22,6 @@ internal readonly unsafe struct DefaultWidth : IVectorWidth<Vector<float>>
     ) => Vector.MultiplyAddEstimate(left, right, addend);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static void AddTo(float* target, Vector<float> value) =>
-        (Vector.Load(target) + value).Store(target);
+    public static void StoreSum(Vector<float> value, float* addend, float* target) =>
+        (Vector.Load(addend) + value).Store(target);
 }

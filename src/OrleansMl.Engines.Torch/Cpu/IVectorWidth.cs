@@ -17,6 +17,6 @@ internal unsafe interface IVectorWidth<TVector>
     /// <summary>Returns left × right + addend.</summary>
     static abstract TVector MultiplyAdd(TVector left, TVector right, TVector addend);
 
-    /// <summary>Adds a vector to the values in memory.</summary>
-    static abstract void AddTo(float* target, TVector value);
+    /// <summary>Stores the sum of a vector and the values at another address, or at the same.</summary>
+    static abstract void StoreSum(TVector value, float* addend, float* target);
 }

@@ -26,20 +26,21 @@ internal sealed unsafe class MatrixMultiplier(Workspace workspace)
     private readonly float* _block = workspace.AllocateZeros(BlockRows * Depth);
     private readonly float* _panel = workspace.AllocateZeros(Depth * MaxPanelWidth);
     private readonly float* _edge = workspace.AllocateZeros(BlockRows * MaxPanelWidth);
+    private readonly float* _zeros = workspace.AllocateZeros(MaxPanelWidth);
     private readonly ulong[] _masks = new ulong[BlockRows];
 
-    /// <summary>Adds left × right to a target with contiguous rows.</summary>
-    public void AddProduct(in Matrix left, in Matrix right, in Matrix target)
-    {
-        if (Avx512F.IsSupported)
-            AddProduct<Avx512Width, Vector512<float>>(left, right, target);
-        else
-            AddProduct<DefaultWidth, Vector<float>>(left, right, target);
-    }
+    private Matrix Zeros => Matrix.Repeat(_zeros, BlockRows, MaxPanelWidth);
 
-    /// <summary>Adds left × right to a target with contiguous rows, using vectors of a given width.</summary>
+    /// <summary>Adds left × right to a target with contiguous rows.</summary>
+    public void AddProduct(in Matrix left, in Matrix right, in Matrix target) => Multiply(left, right, target, target);
+
+    /// <summary>Sets a target with contiguous rows to left × right, plus a bias in each row if it is not null.</summary>
+    public void SetProduct(in Matrix left, in Matrix right, float* bias, in Matrix target) =>
+        Multiply(left, right, Matrix.Repeat(bias, target.Rows, target.Columns), target);
+
+    /// <summary>Sets the target to left × right + addend, using vectors of a given width. An addend without data counts as zeros.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void AddProduct<TWidth, TVector>(in Matrix left, in Matrix right, in Matrix target)
+    public void Multiply<TWidth, TVector>(in Matrix left, in Matrix right, in Matrix addend, in Matrix target)
         where TWidth : struct, IVectorWidth<TVector>
         where TVector : struct
     {
@@ -53,47 +54,52 @@ internal sealed unsafe class MatrixMultiplier(Workspace workspace)
                     block = block.CopyTo(_block, Depth);
                 var isSparse = block.Columns >= MinSparseDepth && MarkNonzeros(block);
 
+                ref readonly var start = ref k == 0 ? ref addend : ref target;
                 for (var column = 0; column < right.Columns; column += width)
-                    Multiply<TWidth, TVector>(
+                    MultiplyPanel<TWidth, TVector>(
                         block,
                         isSparse,
                         right.Block(k, column, Depth, width).CopyTo(_panel, width),
+                        start.Data is null ? Zeros : start.Block(row, column, BlockRows, width),
                         target.Block(row, column, BlockRows, width)
                     );
             }
         }
     }
 
+    private void Multiply(in Matrix left, in Matrix right, in Matrix addend, in Matrix target)
+    {
+        if (Avx512F.IsSupported)
+            Multiply<Avx512Width, Vector512<float>>(left, right, addend, target);
+        else
+            Multiply<DefaultWidth, Vector<float>>(left, right, addend, target);
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Multiply<TWidth, TVector>(
+    private void MultiplyPanel<TWidth, TVector>(
         in Matrix block,
         bool isSparse,
         in Matrix panel,
+        in Matrix addend,
         in Matrix target
     )
         where TWidth : struct, IVectorWidth<TVector>
         where TVector : struct
     {
-        // The kernels write whole panels, or halves if dense. The rest goes through a scratch matrix, whose surplus columns are discarded.
+        // The kernels write whole halves of a panel. Other widths go through a scratch matrix, whose surplus columns are discarded.
         var width = ProductKernels<TWidth, TVector>.PanelWidth;
-        var isWhole = panel.Columns == width || (!isSparse && panel.Columns == width / 2);
-        var sums = isWhole ? target : new Matrix(_edge, block.Rows, width);
-        if (!isWhole)
-            VectorMath.Clear(_edge, block.Rows * width);
-
+        var isWhole = panel.Columns % (width / 2) == 0;
+        var (start, sums) = isWhole ? (addend, target) : (Zeros, new Matrix(_edge, block.Rows, width));
         if (isSparse)
-            ProductKernels<TWidth, TVector>.Sparse(
-                block,
-                _masks.AsSpan(0, block.Rows),
-                panel.Data,
-                sums.Data,
-                sums.RowStride
-            );
+            ProductKernels<TWidth, TVector>.Sparse(block, _masks.AsSpan(0, block.Rows), panel, start, sums);
         else
-            ProductKernels<TWidth, TVector>.Dense(block, panel, sums.Data, sums.RowStride);
+            ProductKernels<TWidth, TVector>.Dense(block, panel, start, sums);
+        if (isWhole)
+            return;
 
-        if (!isWhole)
-            sums.Block(0, 0, block.Rows, panel.Columns).AddTo(target.Data, target.RowStride);
+        if (addend.Data != target.Data)
+            addend.Block(0, 0, block.Rows, panel.Columns).CopyTo(target.Data, target.RowStride);
+        sums.Block(0, 0, block.Rows, panel.Columns).AddTo(target.Data, target.RowStride);
     }
 
     /// <summary>Sets a bit for each nonzero value of a block. Returns false, possibly before the end, if there are too many.</summary>

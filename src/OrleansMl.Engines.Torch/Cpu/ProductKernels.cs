@@ -4,7 +4,8 @@ namespace OrleansMl.Engines.Torch.Cpu;
 
 /// <summary>
 /// The inner loops of <see cref="MatrixMultiplier"/>. Each multiplies a block of at most 64 columns by a panel of <see cref="PanelWidth"/>
-/// columns and adds the result to the target. Both sum in the same order, so the choice between them does not change the result.
+/// columns, adds an addend and stores the result in the target, in whole halves of a panel.
+/// Both sum in the same order, so the choice between them does not change the result.
 /// </summary>
 /// <typeparam name="TWidth">The vector operations.</typeparam>
 /// <typeparam name="TVector">A vector of floats.</typeparam>
@@ -22,36 +23,25 @@ internal static unsafe class ProductKernels<TWidth, TVector>
         get => 4 * TWidth.Count;
     }
 
-    /// <summary>Multiplies every value of the block. It may write to all <see cref="PanelWidth"/> columns of the target.</summary>
+    /// <summary>Multiplies every value of the block.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Dense(in Matrix block, in Matrix panel, float* target, nint targetStride)
+    public static void Dense(in Matrix block, in Matrix panel, in Matrix addend, in Matrix target)
     {
         for (var row = 0; row < block.Rows; row += TileRows)
         {
             for (var column = 0; column < panel.Columns; column += 2 * TWidth.Count)
-                Tile(
-                    block[row],
-                    block.RowStride,
-                    block.Rows - row,
-                    block.Columns,
-                    panel.Data + column,
-                    target + (row * targetStride) + column,
-                    targetStride
-                );
+                Tile(block, row, panel.Data + column, addend, target, column);
         }
     }
 
     /// <summary>Multiplies only the values of the block whose bits are set in their row's mask.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Sparse(
-        in Matrix block,
-        ReadOnlySpan<ulong> masks,
-        float* panel,
-        float* target,
-        nint targetStride
-    )
+    public static void Sparse(in Matrix block, ReadOnlySpan<ulong> masks, in Matrix panel, in Matrix addend, in Matrix target)
     {
-        for (var row = 0; row < masks.Length; row++, target += targetStride)
+        var half = 2 * TWidth.Count;
+        var isWide = panel.Columns > half;
+        var lines = panel.Data;
+        for (var row = 0; row < masks.Length; row++)
         {
             var values = block[row];
             TVector a = default;
@@ -62,28 +52,29 @@ internal static unsafe class ProductKernels<TWidth, TVector>
             {
                 var k = (nint)ulong.TrailingZeroCount(bits);
                 var x = TWidth.Broadcast(values[k]);
-                var line = panel + (k * PanelWidth);
+                var line = lines + (k * PanelWidth);
                 a = TWidth.MultiplyAdd(x, TWidth.Load(line), a);
                 b = TWidth.MultiplyAdd(x, TWidth.Load(line + TWidth.Count), b);
-                c = TWidth.MultiplyAdd(x, TWidth.Load(line + (2 * TWidth.Count)), c);
-                d = TWidth.MultiplyAdd(x, TWidth.Load(line + (3 * TWidth.Count)), d);
+                if (!isWide)
+                    continue;
+                c = TWidth.MultiplyAdd(x, TWidth.Load(line + half), c);
+                d = TWidth.MultiplyAdd(x, TWidth.Load(line + half + TWidth.Count), d);
             }
-            AddTo(target, a, b);
-            AddTo(target + (2 * TWidth.Count), c, d);
+
+            var start = addend[row];
+            var sums = target[row];
+            StoreSums(a, b, start, sums);
+            if (isWide)
+                StoreSums(c, d, start + half, sums + half);
         }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private static void Tile(
-        float* row0,
-        nint stride,
-        int rows,
-        nint depth,
-        float* panel,
-        float* target,
-        nint targetStride
-    )
+    private static void Tile(in Matrix block, int row, float* panel, in Matrix addend, in Matrix target, int column)
     {
+        var (rows, stride, depth) = (block.Rows - row, block.RowStride, (nint)block.Columns);
+        var row0 = block[row];
+
         // The first row stands in for rows beyond the block, whose sums are discarded.
         var row1 = rows > 1 ? row0 + stride : row0;
         var row2 = rows > 2 ? row1 + stride : row0;
@@ -127,23 +118,26 @@ internal static unsafe class ProductKernels<TWidth, TVector>
             c5b = TWidth.MultiplyAdd(x, second, c5b);
         }
 
-        AddTo(target, c0a, c0b);
+        var start = addend[row] + column;
+        var sums = target[row] + column;
+        var (startStride, sumStride) = (addend.RowStride, target.RowStride);
+        StoreSums(c0a, c0b, start, sums);
         if (rows > 1)
-            AddTo(target + targetStride, c1a, c1b);
+            StoreSums(c1a, c1b, start += startStride, sums += sumStride);
         if (rows > 2)
-            AddTo(target + (2 * targetStride), c2a, c2b);
+            StoreSums(c2a, c2b, start += startStride, sums += sumStride);
         if (rows > 3)
-            AddTo(target + (3 * targetStride), c3a, c3b);
+            StoreSums(c3a, c3b, start += startStride, sums += sumStride);
         if (rows > 4)
-            AddTo(target + (4 * targetStride), c4a, c4b);
+            StoreSums(c4a, c4b, start += startStride, sums += sumStride);
         if (rows > 5)
-            AddTo(target + (5 * targetStride), c5a, c5b);
+            StoreSums(c5a, c5b, start + startStride, sums + sumStride);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void AddTo(float* target, TVector first, TVector second)
+    private static void StoreSums(TVector first, TVector second, float* addend, float* target)
     {
-        TWidth.AddTo(target, first);
-        TWidth.AddTo(target + TWidth.Count, second);
+        TWidth.StoreSum(first, addend, target);
+        TWidth.StoreSum(second, addend + TWidth.Count, target + TWidth.Count);
     }
 }

@@ -1,15 +1,20 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 
 namespace OrleansMl.Engines.Torch.Cpu;
 
 /// <summary>Loops over runs of floats. They are inlined, because most runs are so short that a library call would cost more than the work.</summary>
 internal static unsafe class VectorMath
 {
+    private const int Wide = 16;
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Copy(float* source, float* target, nint count)
     {
         nint i = 0;
+        for (; Vector512.IsHardwareAccelerated && i <= count - Wide; i += Wide)
+            Vector512.Load(source + i).Store(target + i);
         for (; i <= count - Vector<float>.Count; i += Vector<float>.Count)
             Vector.Load(source + i).Store(target + i);
         for (; i < count; i++)
@@ -20,6 +25,8 @@ internal static unsafe class VectorMath
     public static void Clear(float* target, nint count)
     {
         nint i = 0;
+        for (; Vector512.IsHardwareAccelerated && i <= count - Wide; i += Wide)
+            Vector512<float>.Zero.Store(target + i);
         for (; i <= count - Vector<float>.Count; i += Vector<float>.Count)
             Vector<float>.Zero.Store(target + i);
         for (; i < count; i++)
@@ -31,6 +38,8 @@ internal static unsafe class VectorMath
     public static void Add(float* source, float* target, nint count)
     {
         nint i = 0;
+        for (; Vector512.IsHardwareAccelerated && i <= count - Wide; i += Wide)
+            (Vector512.Load(target + i) + Vector512.Load(source + i)).Store(target + i);
         for (; i <= count - Vector<float>.Count; i += Vector<float>.Count)
             (Vector.Load(target + i) + Vector.Load(source + i)).Store(target + i);
         for (; i < count; i++)

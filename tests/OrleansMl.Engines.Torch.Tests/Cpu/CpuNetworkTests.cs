@@ -39,10 +39,10 @@ public sealed class CpuNetworkTests
         int Side(int side) => (((side + (kernel / 2 * 2) - kernel) / stride) + 1) / pool;
         Layer[] encoder =
         [
-            new Conv2dLayer(3, 11, 3, 1, 1),
+            new Conv2dLayer(3, 16, 3, 1, 1),
             new ActivationLayer(activation),
             new MaxPool2dLayer(1, 1),
-            new Conv2dLayer(11, 19, kernel, stride, kernel / 2),
+            new Conv2dLayer(16, 19, kernel, stride, kernel / 2),
             new MaxPool2dLayer(pool, pool),
             new ActivationLayer(activation),
             new FlattenLayer(),

@@ -37,8 +37,8 @@ public sealed class MatrixMultiplierTests
                         2 * leftValues[(row * depth) + k] * rightValues[(k * columns) + column];
             }
 
-            multiplier.AddProduct<Avx512Width, Vector512<float>>(left, right, target);
-            multiplier.AddProduct<DefaultWidth, Vector<float>>(left, right, target);
+            multiplier.Multiply<Avx512Width, Vector512<float>>(left, right, target, target);
+            multiplier.Multiply<DefaultWidth, Vector<float>>(left, right, target, target);
 
             Assert.Equal(expected, target.Buffer.Span);
         }

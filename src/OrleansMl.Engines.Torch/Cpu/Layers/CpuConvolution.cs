@@ -81,6 +81,10 @@ internal sealed unsafe class CpuConvolution : CpuLayer
 
     public override void Backward(Batch batch)
     {
+        // Pooling only moves each gradient to another pixel, so the sums per channel are the same before and after it.
+        if (_bias is { NeedsGradient: true })
+            ByPixel(Output.Gradients(batch.Rows)).AddTo(_bias.Gradient.Data, stride: 0);
+
         _filterGradients.Fill(null);
         if (_pool is null)
             Propagate(Output.Gradients(batch.Rows), firstRow: 0);
@@ -106,8 +110,7 @@ internal sealed unsafe class CpuConvolution : CpuLayer
             var values = pixels.Block(first, 0, ChunkPixels, pixels.Columns);
             var patches = _patches.Block(0, 0, values.Rows, _patchSize);
             MovePatches(images, first, patches, toImages: false);
-            values.Fill(_bias is null ? null : _bias.Values);
-            _multiplier.AddProduct(patches, filters, values);
+            _multiplier.SetProduct(patches, filters, _bias is null ? null : _bias.Values, values);
         }
     }
 
@@ -122,8 +125,6 @@ internal sealed unsafe class CpuConvolution : CpuLayer
         {
             var gradients = pixels.Block(first, 0, ChunkPixels, pixels.Columns);
             var patches = _patches.Block(0, 0, gradients.Rows, _patchSize);
-            if (_bias is { NeedsGradient: true })
-                gradients.AddTo(_bias.Gradient.Data, stride: 0);
             if (_weight.NeedsGradient)
             {
                 MovePatches(images, first, patches, toImages: false);
@@ -131,15 +132,14 @@ internal sealed unsafe class CpuConvolution : CpuLayer
             }
             if (_input.NeedsGradient)
             {
-                patches.Buffer.Span.Clear();
-                _multiplier.AddProduct(gradients, _filters, patches);
+                _multiplier.SetProduct(gradients, _filters, bias: null, patches);
                 MovePatches(imageGradients, first, patches, toImages: true);
             }
         }
     }
 
     private Matrix ByPixel(in Matrix images) =>
-        new(images.Data, images.Rows * _convolved.Height * _convolved.Width, _convolved.Channels);
+        new(images.Data, images.Rows * (images.Columns / _convolved.Channels), _convolved.Channels);
 
     /// <summary>Converts filters between channels-first and channels-last, by transposing each as a matrix of so many rows.</summary>
     private void TransposeEachFilter(float* source, int rows, float* target)
@@ -191,9 +191,11 @@ internal sealed unsafe class CpuConvolution : CpuLayer
             var source = corner;
             for (var y = 0; y < kernel; y++, source += line, target += run)
             {
-                // What the last vector writes beyond this run is overwritten by the next.
-                for (nint i = 0; i < run; i += Vector<float>.Count)
-                    Vector.Load(source + i).Store(target + i);
+                // What a vector writes beyond a short run is overwritten by the next.
+                if (run <= Vector<float>.Count)
+                    Vector.Load(source).Store(target);
+                else
+                    VectorMath.Copy(source, target, run);
             }
         }
     }

@@ -18,9 +18,8 @@ internal sealed unsafe class CpuLinear(
 
     public override void Forward(Batch batch)
     {
-        var values = Output.Values(batch.Rows);
-        values.Fill(bias is null ? null : bias.Values);
-        multiplier.AddProduct(input.Values(batch.Rows), Weights.Transposed, values);
+        var offsets = bias is null ? null : bias.Values;
+        multiplier.SetProduct(input.Values(batch.Rows), Weights.Transposed, offsets, Output.Values(batch.Rows));
     }
 
     public override void Backward(Batch batch)
