@@ -41,7 +41,8 @@ internal readonly unsafe struct Matrix
     public float* this[int row] => Data + (row * RowStride);
 
     /// <summary>Views one row of values as every row of a matrix.</summary>
-    public static Matrix Repeat(float* values, int rows, int columns) => new(values, rows, columns, 0, 1);
+    public static Matrix Repeat(float* values, int rows, int columns) =>
+        new(values, rows, columns, 0, 1);
 
     /// <summary>Returns a block of at most the given size; it ends where the matrix ends.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

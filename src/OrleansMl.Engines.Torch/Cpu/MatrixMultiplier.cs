@@ -32,7 +32,8 @@ internal sealed unsafe class MatrixMultiplier(Workspace workspace)
     private Matrix Zeros => Matrix.Repeat(_zeros, BlockRows, MaxPanelWidth);
 
     /// <summary>Adds left × right to a target with contiguous rows.</summary>
-    public void AddProduct(in Matrix left, in Matrix right, in Matrix target) => Multiply(left, right, target, target);
+    public void AddProduct(in Matrix left, in Matrix right, in Matrix target) =>
+        Multiply(left, right, target, target);
 
     /// <summary>Sets a target with contiguous rows to left × right, plus a bias in each row if it is not null.</summary>
     public void SetProduct(in Matrix left, in Matrix right, float* bias, in Matrix target) =>
@@ -40,7 +41,12 @@ internal sealed unsafe class MatrixMultiplier(Workspace workspace)
 
     /// <summary>Sets the target to left × right + addend, using vectors of a given width. An addend without data counts as zeros.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void Multiply<TWidth, TVector>(in Matrix left, in Matrix right, in Matrix addend, in Matrix target)
+    public void Multiply<TWidth, TVector>(
+        in Matrix left,
+        in Matrix right,
+        in Matrix addend,
+        in Matrix target
+    )
         where TWidth : struct, IVectorWidth<TVector>
         where TVector : struct
     {
@@ -89,9 +95,17 @@ internal sealed unsafe class MatrixMultiplier(Workspace workspace)
         // The kernels write whole halves of a panel. Other widths go through a scratch matrix, whose surplus columns are discarded.
         var width = ProductKernels<TWidth, TVector>.PanelWidth;
         var isWhole = panel.Columns % (width / 2) == 0;
-        var (start, sums) = isWhole ? (addend, target) : (Zeros, new Matrix(_edge, block.Rows, width));
+        var (start, sums) = isWhole
+            ? (addend, target)
+            : (Zeros, new Matrix(_edge, block.Rows, width));
         if (isSparse)
-            ProductKernels<TWidth, TVector>.Sparse(block, _masks.AsSpan(0, block.Rows), panel, start, sums);
+            ProductKernels<TWidth, TVector>.Sparse(
+                block,
+                _masks.AsSpan(0, block.Rows),
+                panel,
+                start,
+                sums
+            );
         else
             ProductKernels<TWidth, TVector>.Dense(block, panel, start, sums);
         if (isWhole)

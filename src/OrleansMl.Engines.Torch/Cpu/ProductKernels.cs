@@ -36,7 +36,13 @@ internal static unsafe class ProductKernels<TWidth, TVector>
 
     /// <summary>Multiplies only the values of the block whose bits are set in their row's mask.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Sparse(in Matrix block, ReadOnlySpan<ulong> masks, in Matrix panel, in Matrix addend, in Matrix target)
+    public static void Sparse(
+        in Matrix block,
+        ReadOnlySpan<ulong> masks,
+        in Matrix panel,
+        in Matrix addend,
+        in Matrix target
+    )
     {
         var half = 2 * TWidth.Count;
         var isWide = panel.Columns > half;
@@ -70,7 +76,14 @@ internal static unsafe class ProductKernels<TWidth, TVector>
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private static void Tile(in Matrix block, int row, float* panel, in Matrix addend, in Matrix target, int column)
+    private static void Tile(
+        in Matrix block,
+        int row,
+        float* panel,
+        in Matrix addend,
+        in Matrix target,
+        int column
+    )
     {
         var (rows, stride, depth) = (block.Rows - row, block.RowStride, (nint)block.Columns);
         var row0 = block[row];

@@ -19,7 +19,12 @@ internal sealed unsafe class CpuLinear(
     public override void Forward(Batch batch)
     {
         var offsets = bias is null ? null : bias.Values;
-        multiplier.SetProduct(input.Values(batch.Rows), Weights.Transposed, offsets, Output.Values(batch.Rows));
+        multiplier.SetProduct(
+            input.Values(batch.Rows),
+            Weights.Transposed,
+            offsets,
+            Output.Values(batch.Rows)
+        );
     }
 
     public override void Backward(Batch batch)
