@@ -5,7 +5,8 @@ namespace OrleansMl.Benchmarks.Capacity;
 
 /// <summary>
 /// Measures what idle silos and each kind of operation cost a cluster on PostgreSQL, with real silos and with simulated ones. Each
-/// part starts its own cluster. docs/operations/capacity.md explains the results.
+/// part starts its own cluster, and <c>--more</c> is added to the silos' connection string.
+/// docs/operations/capacity.md explains the results.
 /// </summary>
 internal static class CapacityBench
 {
@@ -36,7 +37,7 @@ internal static class CapacityBench
         CancellationToken cancellationToken
     )
     {
-        await using var cluster = await BenchCluster.StartAsync(silos, cancellationToken);
+        await using var cluster = await BenchCluster.StartAsync(silos, cancellationToken, options.More);
         using var loads = new Workloads(cluster.Silos, options, folder, cancellationToken);
         var meter = new ClusterMeter(cluster, cancellationToken);
 
@@ -84,7 +85,7 @@ internal static class CapacityBench
         CancellationToken cancellationToken
     )
     {
-        await using var cluster = await BenchCluster.StartAsync(silos: 1, cancellationToken);
+        await using var cluster = await BenchCluster.StartAsync(silos: 1, cancellationToken, options.More);
         // Fewer tasks, because each can be much slower here.
         using var loads = new Workloads(
             cluster.Silos,

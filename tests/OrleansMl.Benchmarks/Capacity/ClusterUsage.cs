@@ -12,15 +12,13 @@ internal sealed record ClusterUsage(
     double Statements
 )
 {
-    /// <summary>Subtracts what the idle cluster would have consumed in the same time.</summary>
+    /// <summary>Subtracts what the idle cluster would have consumed in the same time. Noise cannot make a result negative.</summary>
     public ClusterUsage Above(ClusterUsage idle)
     {
         var times = Seconds / idle.Seconds;
         return new(
             Seconds,
-            SiloCpu - (times * idle.SiloCpu),
-            DatabaseCpu - (times * idle.DatabaseCpu),
-            Statements - (times * idle.Statements)
+            Math.Max(0, SiloCpu - (times * idle.SiloCpu)), Math.Max(0, DatabaseCpu - (times * idle.DatabaseCpu)), Math.Max(0, Statements - (times * idle.Statements))
         );
     }
 }

@@ -19,6 +19,7 @@ internal sealed class BenchDatabase : IAsyncDisposable
     {
         _provider = provider;
         _folder = folder;
+ ConnectionString = connectionString;
         var options = new StorageOptions();
         options.Database.Provider = provider;
         options.Database.ConnectionString = connectionString;
@@ -52,7 +53,9 @@ internal sealed class BenchDatabase : IAsyncDisposable
     /// <summary>Whether a <see cref="SmokeTest"/> owns it, so that disposing has no effect.</summary>
     public bool IsShared { get; set; }
 
-    /// <summary>The storage.</summary>
+    public string ConnectionString { get; }
+
+/// <summary>The storage.</summary>
     public ServiceProvider Services { get; }
 
     /// <summary>Makes one.</summary>

@@ -22,10 +22,11 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     public IReadOnlyList<BenchSilo> Silos => _silos;
 
-    public static async Task<BenchCluster> StartAsync(
-        int silos,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Starts the database and the silos, and waits until they are ready.</summary>
+    /// <param name="silos">The number of silos.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="connectionSettings">Added to the silos' connection string.</param>
+    public static async Task<BenchCluster> StartAsync(int silos, CancellationToken cancellationToken, string connectionSettings = "")
     {
         if (SmokeTest.Current is { } smokeTest)
         {
@@ -40,7 +41,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         try
         {
             while (cluster._silos.Count < silos)
-                await cluster.AddSiloAsync(cancellationToken);
+                await cluster.AddSiloAsync(connectionSettings, cancellationToken);
             return cluster;
         }
         catch
@@ -57,7 +58,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         await Database.DisposeAsync();
     }
 
-    private async Task AddSiloAsync(CancellationToken cancellationToken) =>
+    private async Task AddSiloAsync(string connectionSettings, CancellationToken cancellationToken) =>
         _silos.Add(
             await BenchSilo.StartAsync(
                 BenchSilo.AllRoles,
@@ -65,8 +66,7 @@ internal sealed class BenchCluster : IAsyncDisposable
                 [
                     $"--name=silo-{_silos.Count + 1}",
                     "--Storage:Artifacts:Kind=PostgreSql",
-                    .. Database.SiloArguments,
-                    .. Arguments,
+                    "--Storage:Database:Provider=PostgreSql", $"--Storage:Database:ConnectionString={Database.ConnectionString};{connectionSettings}", .. Arguments,
                 ]
             )
         );
