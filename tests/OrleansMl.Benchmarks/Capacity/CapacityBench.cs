@@ -37,7 +37,11 @@ internal static class CapacityBench
         CancellationToken cancellationToken
     )
     {
-        await using var cluster = await BenchCluster.StartAsync(silos, cancellationToken, options.More);
+        await using var cluster = await BenchCluster.StartAsync(
+            silos,
+            cancellationToken,
+            options.More
+        );
         using var loads = new Workloads(cluster.Silos, options, folder, cancellationToken);
         var meter = new ClusterMeter(cluster, cancellationToken);
 
@@ -85,7 +89,11 @@ internal static class CapacityBench
         CancellationToken cancellationToken
     )
     {
-        await using var cluster = await BenchCluster.StartAsync(silos: 1, cancellationToken, options.More);
+        await using var cluster = await BenchCluster.StartAsync(
+            silos: 1,
+            cancellationToken,
+            options.More
+        );
         // Fewer tasks, because each can be much slower here.
         using var loads = new Workloads(
             cluster.Silos,

@@ -18,7 +18,9 @@ internal sealed record ClusterUsage(
         var times = Seconds / idle.Seconds;
         return new(
             Seconds,
-            Math.Max(0, SiloCpu - (times * idle.SiloCpu)), Math.Max(0, DatabaseCpu - (times * idle.DatabaseCpu)), Math.Max(0, Statements - (times * idle.Statements))
+            Math.Max(0, SiloCpu - (times * idle.SiloCpu)),
+            Math.Max(0, DatabaseCpu - (times * idle.DatabaseCpu)),
+            Math.Max(0, Statements - (times * idle.Statements))
         );
     }
 }

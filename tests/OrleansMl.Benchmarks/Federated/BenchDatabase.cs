@@ -19,7 +19,7 @@ internal sealed class BenchDatabase : IAsyncDisposable
     {
         _provider = provider;
         _folder = folder;
- ConnectionString = connectionString;
+        ConnectionString = connectionString;
         var options = new StorageOptions();
         options.Database.Provider = provider;
         options.Database.ConnectionString = connectionString;
@@ -55,7 +55,7 @@ internal sealed class BenchDatabase : IAsyncDisposable
 
     public string ConnectionString { get; }
 
-/// <summary>The storage.</summary>
+    /// <summary>The storage.</summary>
     public ServiceProvider Services { get; }
 
     /// <summary>Makes one.</summary>

@@ -26,7 +26,11 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <param name="silos">The number of silos.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="connectionSettings">Added to the silos' connection string.</param>
-    public static async Task<BenchCluster> StartAsync(int silos, CancellationToken cancellationToken, string connectionSettings = "")
+    public static async Task<BenchCluster> StartAsync(
+        int silos,
+        CancellationToken cancellationToken,
+        string connectionSettings = ""
+    )
     {
         if (SmokeTest.Current is { } smokeTest)
         {
@@ -58,7 +62,10 @@ internal sealed class BenchCluster : IAsyncDisposable
         await Database.DisposeAsync();
     }
 
-    private async Task AddSiloAsync(string connectionSettings, CancellationToken cancellationToken) =>
+    private async Task AddSiloAsync(
+        string connectionSettings,
+        CancellationToken cancellationToken
+    ) =>
         _silos.Add(
             await BenchSilo.StartAsync(
                 BenchSilo.AllRoles,
@@ -66,7 +73,9 @@ internal sealed class BenchCluster : IAsyncDisposable
                 [
                     $"--name=silo-{_silos.Count + 1}",
                     "--Storage:Artifacts:Kind=PostgreSql",
-                    "--Storage:Database:Provider=PostgreSql", $"--Storage:Database:ConnectionString={Database.ConnectionString};{connectionSettings}", .. Arguments,
+                    "--Storage:Database:Provider=PostgreSql",
+                    $"--Storage:Database:ConnectionString={Database.ConnectionString};{connectionSettings}",
+                    .. Arguments,
                 ]
             )
         );

@@ -16,40 +16,68 @@ public sealed partial class BenchmarkTests
         var registered = await ListBenchmarksAsync();
 
         // Without a Python, comparisons with Python peers are skipped on every machine alike.
-        var (exitCode, output, errors) = await RunAsync("all", "--scale", "0.001", "--python", "none");
+        var (exitCode, output, errors) = await RunAsync(
+            "all",
+            "--scale",
+            "0.001",
+            "--python",
+            "none"
+        );
 
-        Assert.True(exitCode is GoalsMet or GoalMissedOrSkipped, $"Exit code {exitCode}.\n{output}\n{errors}");
-        Assert.Equal(registered, ReportWithRows().Matches(output).Select(report => report.Groups["name"].Value));
+        Assert.True(
+            exitCode is GoalsMet or GoalMissedOrSkipped,
+            $"Exit code {exitCode}.\n{output}\n{errors}"
+        );
+        Assert.Equal(
+            registered,
+            ReportWithRows().Matches(output).Select(report => report.Groups["name"].Value)
+        );
     }
 
     [Fact]
     public async Task The_script_lists_every_benchmark()
     {
-        var script = await File.ReadAllTextAsync(Path.Combine(DocumentedWorld.Root(), "scripts", "bench"), TestContext.Current.CancellationToken);
+        var script = await File.ReadAllTextAsync(
+            Path.Combine(DocumentedWorld.Root(), "scripts", "bench"),
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal((await ListBenchmarksAsync()).Order(), NamesIn(script).Order());
     }
 
     private static async Task<string[]> ListBenchmarksAsync() => NamesIn((await RunAsync()).Errors);
 
-    private static string[] NamesIn(string usage) => Assert.Single(Usage().Matches(usage)).Groups["names"].Value.Split('|');
+    private static string[] NamesIn(string usage) =>
+        Assert.Single(Usage().Matches(usage)).Groups["names"].Value.Split('|');
 
-    private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments)
+    private static async Task<(int ExitCode, string Output, string Errors)> RunAsync(
+        params string[] arguments
+    )
     {
         var (root, token) = (DocumentedWorld.Root(), TestContext.Current.CancellationToken);
-        var program = Path.Combine(root, "tests/OrleansMl.Benchmarks/bin/Release/net10.0/OrleansMl.Benchmarks");
-        Assert.SkipUnless(File.Exists(program), "The benchmarks need a Release build of the solution.");
+        var program = Path.Combine(
+            root,
+            "tests/OrleansMl.Benchmarks/bin/Release/net10.0/OrleansMl.Benchmarks"
+        );
+        Assert.SkipUnless(
+            File.Exists(program),
+            "The benchmarks need a Release build of the solution."
+        );
 
         using var process = Process.Start(
             new ProcessStartInfo(program, arguments)
             {
                 WorkingDirectory = root,
+                UseShellExecute = false,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             }
         )!;
         await using var kill = token.Register(() => process.Kill(entireProcessTree: true));
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(token), process.StandardError.ReadToEndAsync(token));
+        var (output, errors) = (
+            process.StandardOutput.ReadToEndAsync(token),
+            process.StandardError.ReadToEndAsync(token)
+        );
         await process.WaitForExitAsync(token);
         return (process.ExitCode, await output, await errors);
     }
