@@ -24,12 +24,11 @@ internal sealed class NetworkFamily(string head, TableCost cost)
     public IEnumerable<(NamedSpace Space, double Seconds)> Create(double secondsPerFold)
     {
         var batch = BatchSize(small: 64);
-        var stepSeconds = cost.StepSeconds(batch);
+        var stepSeconds = cost.StepSeconds(batch, 128, 64);
         var steps = Math.Clamp(TrialFraction * secondsPerFold / stepSeconds, QuickSteps, MaxSteps);
         yield return (Small(batch, (long)steps), QuickSteps * stepSeconds);
 
-        // Each step of two layers of 256 units costs this much more.
-        stepSeconds += 1e-4 + (batch * 7e-6);
+        stepSeconds = cost.StepSeconds(batch, 256, 256);
         steps = Math.Min(WideTrialFraction * secondsPerFold / stepSeconds, MaxWideSteps);
         if (steps >= QuickSteps)
             yield return (Wide(batch, (long)steps), steps * stepSeconds);

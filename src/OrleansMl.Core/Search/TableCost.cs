@@ -68,8 +68,9 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
     public static double NominalSeconds(TimeSpan budget) =>
         0.75 * Math.Pow(2, Math.Ceiling(Math.Log2(Math.Max(1, budget.TotalSeconds))));
 
-    /// <summary>Returns the seconds of one optimizer step of a small network.</summary>
-    public double StepSeconds(int batch) => 3e-4 + (batch * (100 + Columns) * 1.5e-8);
+    /// <summary>Returns the seconds of one optimizer step of a network with two hidden layers. An embedded column has several features.</summary>
+    public double StepSeconds(int batch, int first, int second) =>
+        3e-5 + (batch * 1e-10 * ((2.0 * Columns * first) + (first * second) + (second * Classes)));
 
     private static int FeaturesOf(DatasetManifest dataset, ColumnChoice input) =>
         input.Type switch
