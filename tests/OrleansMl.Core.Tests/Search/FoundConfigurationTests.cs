@@ -27,7 +27,7 @@ public sealed class FoundConfigurationTests
             "leavers"
         );
         Assert.Equal(
-            ["trees", "extra trees", "linear", "kernel", "network", "network (wide)"],
+            ["trees", "extra trees", "linear", "network", "kernel", "network (wide)"],
             spaces.Select(space => space.Name)
         );
         foreach (var space in spaces)
