@@ -249,6 +249,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             WeightsPath = There(files.WeightsPath),
             GoldenPath = There(files.GoldenPath),
             HeldOutPath = There(files.HeldOutPath),
+            FitsInParallel = trainer is FittedTraining { FitsInParallel: true },
             Length = (trainer as FittedTraining)?.Length ?? 0,
             FoldScores = (trainer as FittedTraining)?.FoldScores ?? [],
             Signature = PlanSignature.Of(trainer.Model),

@@ -30,8 +30,8 @@ internal sealed class ModelFamilies(string head, TableCost cost)
     /// <summary>Trials on few rows get this fraction of their usual time, because many short trials find more there.</summary>
     private const double FewRowsFraction = 0.6;
 
-    /// <summary>A linear trial that takes more of the budget than this has no presets. Tuning still finds it if it scores well.</summary>
-    private const double LinearFraction = 0.02;
+    /// <summary>If solving a linear model exactly would take more of the budget than this, it is trained by gradient descent.</summary>
+    private const double LinearFraction = 0.04;
 
     /// <summary>The families as <c>exclude_models</c> spells them.</summary>
     public static IReadOnlyList<string> Keys { get; } =
@@ -72,20 +72,13 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             (RandomizedTrees(iterations, quickIterations), treeSeconds),
         ];
 
-        if (cost.IsSolvable)
-        {
-            // Trees are the safest single trial, so a cheaper linear model still comes after them.
-            var linear = LinearModels();
-            var isSlow = cost.LinearSeconds > LinearFraction * secondsPerFold;
-            families.Add(
-                (
-                    isSlow ? linear with { First = [linear.First[0]] } : linear,
-                    Math.Max(treeSeconds, cost.LinearSeconds)
-                )
-            );
-        }
-
-        var withTorch = new NetworkFamily(head, cost).Create(secondsPerFold);
+        // Trees are the safest single trial, so a cheaper linear model still comes after them.
+        var networks = new NetworkFamily(head, cost);
+        var withTorch = networks.Create(secondsPerFold);
+        if (cost.IsSolvable && cost.LinearSeconds <= LinearFraction * secondsPerFold)
+            families.Add((LinearModels(), Math.Max(treeSeconds, cost.LinearSeconds)));
+        else
+            withTorch = withTorch.Append(networks.CreateLinear());
         if (cost.Features <= KernelFamily.MaxFeatures)
             withTorch = withTorch.Append(new KernelFamily(head, cost).Create(secondsPerFold));
         families.AddRange(
@@ -152,7 +145,7 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             TreeSpace(iterations, MinRate(effective))
                 .With(new Dictionary<string, string> { ["trees.extra_trees"] = "true" }),
             [
-                Quick(quick, quickIterations),
+                Quick(quick, quickIterations < QuickIterations ? quickIterations / 2 : quickIterations),
                 Tree(effective, 0.08, isSmall ? 31 : 64, 3, 0.8, l2: 0.1),
                 Tree(effective, 0.08, isSmall ? 6 : 16, 5, 0.6),
             ]

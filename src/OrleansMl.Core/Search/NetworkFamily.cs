@@ -8,6 +8,7 @@ namespace OrleansMl.Core.Search;
 internal sealed class NetworkFamily(string head, TableCost cost)
 {
     private const int QuickSteps = 400;
+    private const int LinearSteps = 1_000;
     private const int MaxSteps = 6_000;
     private const int MaxWideSteps = 20_000;
 
@@ -16,6 +17,9 @@ internal sealed class NetworkFamily(string head, TableCost cost)
 
     /// <summary>The same for a wide network, which only pays if it trains long enough.</summary>
     private const double WideTrialFraction = 0.13;
+
+    /// <summary>How much longer a step takes with batch normalization.</summary>
+    private const double BatchNormFactor = 1.5;
 
     /// <summary>From this many rows, networks train in large batches.</summary>
     private const long ManyRows = 20_000;
@@ -28,10 +32,39 @@ internal sealed class NetworkFamily(string head, TableCost cost)
         var steps = Math.Clamp(TrialFraction * secondsPerFold / stepSeconds, QuickSteps, MaxSteps);
         yield return (Small(batch, (long)steps), QuickSteps * stepSeconds);
 
-        stepSeconds = cost.StepSeconds(batch, 256, 256);
+        stepSeconds = BatchNormFactor * cost.StepSeconds(batch, 256, 256);
         steps = Math.Min(WideTrialFraction * secondsPerFold / stepSeconds, MaxWideSteps);
-        if (steps >= QuickSteps)
+        if (steps >= 2 * QuickSteps)
             yield return (Wide(batch, (long)steps), steps * stepSeconds);
+    }
+
+    /// <summary>Returns linear models that are trained by gradient descent, and the estimated seconds of one fold.</summary>
+    public (NamedSpace Space, double Seconds) CreateLinear()
+    {
+        var batch = BatchSize(small: 64);
+        var space = SearchSpace.Read(
+            head
+                + $$"""
+                combiner: { type: linear }
+                trainer:
+                  epochs: {{Epochs(LinearSteps, batch, least: 2)}}
+                  batch_size: {{batch}}
+                  schedule: { type: cosine }
+                  optimizer:
+                    type: adamw
+                    learning_rate: { from: 0.003, to: 0.2, scale: log }
+                    weight_decay: { from: 0.001, to: 3, scale: log }
+                """
+        );
+        Dictionary<string, string> first = new()
+        {
+            ["trainer.optimizer.learning_rate"] = "0.03",
+            ["trainer.optimizer.weight_decay"] = "0.1",
+        };
+        return (
+            new(ModelFamilies.Linear, space, [first]),
+            LinearSteps * cost.StepSeconds(batch, cost.Classes, 0)
+        );
     }
 
     /// <summary>Returns the space that release 0.2.0 tries.</summary>

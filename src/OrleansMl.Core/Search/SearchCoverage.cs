@@ -35,7 +35,7 @@ internal static class SearchCoverage
         if (search.Training is not null)
             return state;
 
-        if (IsUnsuitable(ModelFamilies.Linear))
+        if (!state.IsAnytime && IsUnsuitable(ModelFamilies.Linear))
             state = state with
             {
                 Notes =

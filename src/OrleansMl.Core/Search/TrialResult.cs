@@ -18,6 +18,9 @@ public sealed record TrialResult
     /// <summary>Whether the trial stopped before its last fold because its rival clearly led.</summary>
     public bool IsPruned { get; init; }
 
+    /// <summary>How many models a training run on this table could fit at a time on the trial's silo; 0 if unknown.</summary>
+    public int ParallelFits { get; init; }
+
     /// <summary>Seconds that it took.</summary>
     public double Seconds { get; init; }
 

@@ -27,6 +27,9 @@ public sealed record TrainingOutcome
     /// <summary>Trees or epochs that were enough, on average over a cross-validation's parts; 0: the configuration said how many.</summary>
     public double Length { get; init; }
 
+    /// <summary>Whether folds and ensemble members of this table train in parallel, on a slot with several cores.</summary>
+    public bool FitsInParallel { get; init; }
+
     /// <summary>The metrics of each cross-validation fold that was scored, before any threshold tuning.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores
     {

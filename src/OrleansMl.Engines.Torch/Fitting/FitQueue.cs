@@ -45,6 +45,15 @@ internal sealed class FitQueue(ITrainingObserver observer, int threads) : IDispo
         return () => (T)Take(fit);
     }
 
+    /// <summary>Runs a fit on the calling thread, and returns the function that hands over its result.</summary>
+    public Func<T> RunNow<T>(Func<T> run)
+        where T : class
+    {
+        var fit = new Fit(run) { Result = run(), IsDone = true };
+        _untaken.Add(fit);
+        return () => (T)Take(fit);
+    }
+
     /// <summary>Stops the fits that are still running, and disposes the results that were not taken.</summary>
     public void Dispose()
     {

@@ -121,6 +121,9 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <summary>Whether it ended where the job says that it is to pause.</summary>
     public bool IsPaused { get; private set; }
 
+    /// <summary>Whether the table is small enough for each core to fit a model of its own.</summary>
+    public bool FitsInParallel => NetworkTrainer.IsSmall(LearntRows(0));
+
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
 

@@ -21,6 +21,7 @@ internal sealed class MemberFits : IDisposable
     private readonly FitQueue _queue;
     private readonly bool[] _isThreadSafe;
     private readonly int[] _order;
+    private readonly int _recorded;
 
     /// <summary>Prepares the fits.</summary>
     /// <param name="job">The training.</param>
@@ -45,8 +46,8 @@ internal sealed class MemberFits : IDisposable
         _queue = new FitQueue(observer, threads);
         _queuedTrainer = trainer.ForAnyThread(_queue.Observer);
 
-        // The diagnostics describe the last network, which therefore stays on the training thread.
-        var recorded = members.LastOrDefault(member =>
+        // The diagnostics describe the last network, whose final fit therefore stays on the training thread.
+        _recorded = members.ToList().FindLastIndex(member =>
             member.Plan is { Model.Trees: null, Trainer.Optimizer.Kind: not OptimizerKind.Newton }
         );
         var isTorchSerial =
@@ -57,7 +58,6 @@ internal sealed class MemberFits : IDisposable
         [
             .. members.Select(member =>
                 threads > 1
-                && !ReferenceEquals(member, recorded)
                 && (isTorchSerial || !NetworkTrainer.NeedsTorch(member.Plan))
             ),
         ];
@@ -82,7 +82,8 @@ internal sealed class MemberFits : IDisposable
                 );
                 var predictions = model.Answer(heldOut, 0, heldOut.Rows);
                 return new FoldResult(model.Length, training.Rows, predictions);
-            }
+            },
+            ownMember: -1
         );
         return () => [.. fits.OrderBy(fit => fit.Member).Select(fit => fit.Result)];
     }
@@ -93,24 +94,27 @@ internal sealed class MemberFits : IDisposable
         Func<int, SplitTable> validationOf
     ) =>
         Add(
-            (member, trainer) => trainer.Learn(planOf(member), _rows[member], validationOf(member))
+            (member, trainer) => trainer.Learn(planOf(member), _rows[member], validationOf(member)),
+            _recorded
         );
 
     /// <inheritdoc/>
     public void Dispose() => _queue.Dispose();
 
-    private IEnumerable<(int Member, T Result)> Add<T>(Func<int, NetworkTrainer, T> fit)
+    /// <summary>Adds a fit for each member. The training thread fits its own member at once, while other threads work on the queue.</summary>
+    private IEnumerable<(int Member, T Result)> Add<T>(Func<int, NetworkTrainer, T> fit, int ownMember)
         where T : class
     {
-        var results = Array.ConvertAll(
-            _order,
-            member =>
-                _queue.Add(
-                    () => fit(member, _isThreadSafe[member] ? _queuedTrainer : _trainer),
-                    _isThreadSafe[member]
-                )
-        );
-        return _order.Zip(results, (member, take) => (member, take()));
+        var results = new Func<T>[_members.Count];
+        foreach (var member in _order.OrderBy(member => member == ownMember))
+        {
+            var trainer = _isThreadSafe[member] && member != ownMember ? _queuedTrainer : _trainer;
+            results[member] =
+                _isThreadSafe[member] && member == ownMember
+                    ? _queue.RunNow(() => fit(member, trainer))
+                    : _queue.Add(() => fit(member, trainer), _isThreadSafe[member]);
+        }
+        return _order.Select(member => (member, results[member]()));
     }
 
     /// <summary>One member's result on one fold.</summary>

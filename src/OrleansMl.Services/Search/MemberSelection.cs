@@ -9,7 +9,8 @@ namespace OrleansMl.Services.Search;
 internal sealed class MemberSelection(
     ILocalArtifacts artifacts,
     SearchDocument search,
-    IReadOnlyList<NamedSpace> spaces
+    IReadOnlyList<NamedSpace> spaces,
+    SearchTrials trials
 )
 {
     /// <summary>How many of the best trials may become members.</summary>
@@ -26,6 +27,10 @@ internal sealed class MemberSelection(
     private List<int> _candidates = [];
     private List<(SearchTrial Trial, int Weight)> _members = [];
 
+    /// <summary>Returns the estimated seconds to score members on some folds and to train them on all rows.</summary>
+    public double FinalSeconds(IEnumerable<SearchTrial> members, int folds) =>
+        FinalTrainingCost.Seconds(members, folds, trials.ParallelFits);
+
     /// <summary>Returns how long before the end of the budget the trials must stop.</summary>
     public async Task<TimeSpan> ReserveAsync(SearchState state, CancellationToken cancellationToken)
     {
@@ -37,11 +42,11 @@ internal sealed class MemberSelection(
         // Trying every family matters more than an ensemble, or than scoring the final model on all folds.
         double seconds;
         if (SearchCoverage.FindUntried(state, spaces).Count > 0)
-            seconds = FinalTrainingCost.Seconds([finalists[0]], folds: 1);
+            seconds = FinalSeconds([finalists[0]], folds: 1);
         else
         {
             var members = await SelectAsync(finalists, state, _maxMembers, cancellationToken);
-            seconds = FinalTrainingCost.Seconds(
+            seconds = FinalSeconds(
                 members.Select(member => member.Trial),
                 state.Folds
             );
@@ -63,7 +68,7 @@ internal sealed class MemberSelection(
         {
             var members = await SelectAsync(finalists, state, most, cancellationToken);
             if (
-                FinalTrainingCost.Seconds(members.Select(member => member.Trial), folds: 1)
+                FinalSeconds(members.Select(member => member.Trial), folds: 1)
                 <= seconds
             )
                 return members;
@@ -76,7 +81,7 @@ internal sealed class MemberSelection(
         );
         return [(finalists.First(trial => SecondsOf(trial) <= allowed), 1)];
 
-        static double SecondsOf(SearchTrial trial) => FinalTrainingCost.Seconds([trial], folds: 1);
+        double SecondsOf(SearchTrial trial) => FinalSeconds([trial], folds: 1);
     }
 
     private async Task<List<(SearchTrial Trial, int Weight)>> SelectAsync(

@@ -27,8 +27,9 @@ public sealed class SearchFinalizer(
     /// <summary>Starts the selection of a search's final model.</summary>
     internal MemberSelection CreateSelection(
         SearchDocument ask,
-        IReadOnlyList<NamedSpace> spaces
-    ) => new(artifacts, ask, spaces);
+        IReadOnlyList<NamedSpace> spaces,
+        SearchTrials trials
+    ) => new(artifacts, ask, spaces, trials);
 
     /// <summary>Chooses the trials that become the model, and writes its configuration.</summary>
     /// <exception cref="InvalidInputException">No trial came to anything.</exception>
@@ -56,7 +57,7 @@ public sealed class SearchFinalizer(
         if (
             chosen is [var (only, _)]
             && only != ranked[0]
-            && FinalTrainingCost.Seconds([ranked[0]], folds: 1) > seconds
+            && selection.FinalSeconds([ranked[0]], folds: 1) > seconds
         )
             state = state with
             {
@@ -75,7 +76,7 @@ public sealed class SearchFinalizer(
             state,
             ask,
             spaces[0],
-            seconds / FinalTrainingCost.Seconds(chosen.Select(choice => choice.Trial), state.Folds)
+            seconds / selection.FinalSeconds(chosen.Select(choice => choice.Trial), state.Folds)
         );
         return state with
         {

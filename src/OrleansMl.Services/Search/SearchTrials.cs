@@ -34,6 +34,9 @@ internal sealed class SearchTrials(
         spaces[0].Space
     );
 
+    /// <summary>How many models the final training is expected to fit at a time, according to the latest complete trial.</summary>
+    public int ParallelFits { get; private set; } = 1;
+
     /// <summary>Does a trial up to its next rung. What fails is a trial with an error.</summary>
     public async Task<SearchTrial> RunAsync(
         SearchTrial trial,
@@ -113,6 +116,9 @@ internal sealed class SearchTrials(
             || Read(task.Result) is not { Evaluation: { } evaluation } result
         )
             return trial with { Error = task.Error ?? "the trial was cancelled" };
+
+        if (result.HeldOut is not null)
+            ParallelFits = Math.Max(1, result.ParallelFits);
 
         var folds = result.IsPruned ? result.FoldScores.Count : NextRung(trial);
         return trial with

@@ -94,7 +94,7 @@ public sealed partial class SearchWork(
             isUpgradeOpen,
             time
         );
-        var selection = end.CreateSelection(document, spaces);
+        var selection = end.CreateSelection(document, spaces, trials);
         var reserved = await selection.ReserveAsync(state, stop);
         var trialsLength = state.Trials.Sum(LengthOf);
         var checkpointed = (state.Seconds, At: TimeSpan.Zero);

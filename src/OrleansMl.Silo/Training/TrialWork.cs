@@ -249,6 +249,7 @@ internal sealed class TrialWork(
         {
             Evaluation = outcome.Evaluations.FirstOrDefault(e => e.Split == FoldSeries),
             Length = outcome.Length,
+            ParallelFits = outcome.FitsInParallel ? supervision.Cores : 1,
             FoldScores = outcome.FoldScores,
             IsPruned = outcome.Paused && outcome.FoldScores.Count < work.Document.Until,
             Checkpoint = outcome.Paused ? checkpoint : null,
