@@ -145,7 +145,10 @@ internal sealed class ModelFamilies(string head, TableCost cost)
             TreeSpace(iterations, MinRate(effective))
                 .With(new Dictionary<string, string> { ["trees.extra_trees"] = "true" }),
             [
-                Quick(quick, quickIterations < QuickIterations ? quickIterations / 2 : quickIterations),
+                Quick(
+                    quick,
+                    quickIterations < QuickIterations ? quickIterations / 2 : quickIterations
+                ),
                 Tree(effective, 0.08, isSmall ? 31 : 64, 3, 0.8, l2: 0.1),
                 Tree(effective, 0.08, isSmall ? 6 : 16, 5, 0.6),
             ]

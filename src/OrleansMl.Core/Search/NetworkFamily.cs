@@ -29,7 +29,11 @@ internal sealed class NetworkFamily(string head, TableCost cost)
     {
         var batch = BatchSize(small: 64);
         var stepSeconds = cost.StepSeconds(batch, 128, 64);
-        var steps = Math.Clamp(TrialFraction * secondsPerFold / stepSeconds, QuickSteps, MaxSteps);
+        var steps = Math.Clamp(
+            TrialFraction * secondsPerFold / stepSeconds,
+            QuickSteps,
+            MaxSteps / 2
+        );
         yield return (Small(batch, (long)steps), QuickSteps * stepSeconds);
 
         stepSeconds = BatchNormFactor * cost.StepSeconds(batch, 256, 256);
@@ -87,7 +91,7 @@ internal sealed class NetworkFamily(string head, TableCost cost)
         return new(
             ModelFamilies.Network,
             SmallSpace(batch, Epochs(steps, batch, least: 2), maxRate: 0.02),
-            [quick, Layers("[128, 64]", 0.1, rate, 0.3), Layers("[128]", 0.2, rate / 2, 1)]
+            [quick, Layers("[128]", 0.2, rate / 2, 1), Layers("[128, 64]", 0.1, rate, 0.3)]
         );
     }
 

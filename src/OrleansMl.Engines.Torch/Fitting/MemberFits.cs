@@ -47,9 +47,12 @@ internal sealed class MemberFits : IDisposable
         _queuedTrainer = trainer.ForAnyThread(_queue.Observer);
 
         // The diagnostics describe the last network, whose final fit therefore stays on the training thread.
-        _recorded = members.ToList().FindLastIndex(member =>
-            member.Plan is { Model.Trees: null, Trainer.Optimizer.Kind: not OptimizerKind.Newton }
-        );
+        _recorded = members
+            .ToList()
+            .FindLastIndex(member =>
+                member.Plan
+                    is { Model.Trees: null, Trainer.Optimizer.Kind: not OptimizerKind.Newton }
+            );
         var isTorchSerial =
             job.Device.StartsWith("cpu", StringComparison.Ordinal)
             && job.Threads == 1
@@ -57,8 +60,7 @@ internal sealed class MemberFits : IDisposable
         _isThreadSafe =
         [
             .. members.Select(member =>
-                threads > 1
-                && (isTorchSerial || !NetworkTrainer.NeedsTorch(member.Plan))
+                threads > 1 && (isTorchSerial || !NetworkTrainer.NeedsTorch(member.Plan))
             ),
         ];
 
@@ -102,7 +104,10 @@ internal sealed class MemberFits : IDisposable
     public void Dispose() => _queue.Dispose();
 
     /// <summary>Adds a fit for each member. The training thread fits its own member at once, while other threads work on the queue.</summary>
-    private IEnumerable<(int Member, T Result)> Add<T>(Func<int, NetworkTrainer, T> fit, int ownMember)
+    private IEnumerable<(int Member, T Result)> Add<T>(
+        Func<int, NetworkTrainer, T> fit,
+        int ownMember
+    )
         where T : class
     {
         var results = new Func<T>[_members.Count];

@@ -46,10 +46,7 @@ internal sealed class MemberSelection(
         else
         {
             var members = await SelectAsync(finalists, state, _maxMembers, cancellationToken);
-            seconds = FinalSeconds(
-                members.Select(member => member.Trial),
-                state.Folds
-            );
+            seconds = FinalSeconds(members.Select(member => member.Trial), state.Folds);
         }
 
         seconds += FinalTrainingCost.OverheadSeconds(state, search.Budget);
@@ -67,10 +64,7 @@ internal sealed class MemberSelection(
         for (var most = _maxMembers; most > 1; most--)
         {
             var members = await SelectAsync(finalists, state, most, cancellationToken);
-            if (
-                FinalSeconds(members.Select(member => member.Trial), folds: 1)
-                <= seconds
-            )
+            if (FinalSeconds(members.Select(member => member.Trial), folds: 1) <= seconds)
                 return members;
         }
 
