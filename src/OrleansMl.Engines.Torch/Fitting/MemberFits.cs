@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
@@ -41,7 +42,10 @@ internal sealed class MemberFits : IDisposable
         _rows = [.. members.Select((_, member) => rowsOf(member))];
 
         // LightGBM has one thread count per process. It is 1 for all small tables, so their fits cannot disturb each other.
-        var cores = Math.Min(job.Cores, (job.MemoryLimitBytes ?? long.MaxValue) / BytesPerThread);
+        var cores = Math.Min(
+            job.Cores,
+            (job.MemoryLimitBytes ?? long.MaxValue) / members.Max(BytesOf)
+        );
         var threads = _rows.All(NetworkTrainer.IsSmall) ? (int)Math.Clamp(cores, 1, MaxThreads) : 1;
         _queue = new FitQueue(observer, threads);
         _queuedTrainer = trainer.ForAnyThread(_queue.Observer);
@@ -102,6 +106,12 @@ internal sealed class MemberFits : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _queue.Dispose();
+
+    /// <summary>Returns the memory that one fit may need. A kernel model holds up to five square matrices of doubles.</summary>
+    private static long BytesOf(MemberPlan member) =>
+        member.Plan.Model.Combiner is [KernelLayer { Centers: var centers }]
+            ? BytesPerThread + (5L * sizeof(double) * centers * centers)
+            : BytesPerThread;
 
     /// <summary>Adds a fit for each member. The training thread fits its own member at once, while other threads work on the queue.</summary>
     private IEnumerable<(int Member, T Result)> Add<T>(

@@ -147,8 +147,13 @@ internal sealed class TrialWork(
                 watch.RecordMessage(message);
                 switch (message)
                 {
-                    case WorkerCompleted or WorkerFailed when stop.IsCancellationRequested:
+                    case WorkerCompleted
+                    or WorkerFailed { Kind: WorkerFailureKind.Stopped }
+                        when stop.IsCancellationRequested:
                         return null;
+                    case WorkerFailed when stop.IsCancellationRequested:
+                        // Throwing discards the worker, which must not be reused after a failure.
+                        throw new OperationCanceledException(stop);
                     case not null when stop.IsCancellationRequested:
                         break;
                     case WorkerProgress { Points: var points }

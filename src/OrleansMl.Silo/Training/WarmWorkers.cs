@@ -24,6 +24,8 @@ internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
                 return null;
 
             _idle.Remove(last);
+            // The next job may belong to another project.
+            last.Worker.Process.ClearLogTail();
             return last.Worker;
         }
     }

@@ -73,6 +73,13 @@ internal sealed partial class WorkerProcess : IDisposable
         }
     }
 
+    /// <summary>Forgets the lines of an earlier job.</summary>
+    public void ClearLogTail()
+    {
+        lock (_tail)
+            _tail.Clear();
+    }
+
     /// <summary>Lets others on the machine go first. Threads that it starts do so, too.</summary>
     public void GiveWay()
     {

@@ -88,7 +88,7 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     ) => await connection.BeginTransactionAsync(cancellationToken);
 
     /// <summary>Told that work on a connection failed, and may be repeated.</summary>
-    protected virtual void OnFailed(DbConnection connection, DbException error) { }
+    protected internal virtual void OnFailed(DbConnection connection, DbException error) { }
 
     /// <summary>Runs repeatable work on a connection.</summary>
     public Task<T> ExecuteAsync<T>(

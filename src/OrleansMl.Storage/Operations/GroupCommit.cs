@@ -27,7 +27,7 @@ internal sealed class GroupCommit(Database database) : IAsyncDisposable
     /// The number of changed rows. Null if the transaction failed, possibly because of another statement and possibly after it was
     /// committed: the caller then runs the statement by itself.
     /// </returns>
-    public Task<int?> TryRunAsync(
+    public async Task<int?> TryRunAsync(
         string sql,
         CancellationToken cancellationToken,
         params (string Name, object? Value)[] parameters
@@ -37,14 +37,26 @@ internal sealed class GroupCommit(Database database) : IAsyncDisposable
         lock (_queue)
         {
             if (_isDisposed)
-                return Task.FromResult<int?>(null);
+                return null;
 
             if (_writer is null)
                 StartWriter();
             _queue.Enqueue(statement);
             Monitor.Pulse(_queue);
         }
-        return statement.Done.Task.WaitAsync(cancellationToken);
+
+        try
+        {
+            return await statement.Done.Task.WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // A write that has begun must not overtake the caller's next one.
+            await (
+                (Task)statement.Done.Task.WaitAsync(StopLimit, Clock, CancellationToken.None)
+            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
     }
 
     /// <summary>Lets the writer finish and close its connection, unless the database does not respond.</summary>
@@ -121,7 +133,9 @@ internal sealed class GroupCommit(Database database) : IAsyncDisposable
             List<GroupedStatement> group = [];
             while (group.Count < MaxStatements && _queue.TryDequeue(out var statement))
             {
-                if (!statement.CancellationToken.IsCancellationRequested)
+                if (statement.CancellationToken.IsCancellationRequested)
+                    statement.Done.SetCanceled(statement.CancellationToken);
+                else
                     group.Add(statement);
             }
             return group;

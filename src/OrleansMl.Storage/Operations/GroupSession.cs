@@ -28,8 +28,14 @@ internal sealed class GroupSession(Database database) : IDisposable
             Dispose();
             return changed;
         }
-        catch
+        catch (Exception error)
         {
+            if (
+                error is DbException failed
+                && _connection is not null
+                && DatabaseRetry.IsTransient(failed)
+            )
+                database.OnFailed(_connection, failed);
             Dispose();
             throw;
         }

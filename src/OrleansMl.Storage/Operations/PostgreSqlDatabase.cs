@@ -156,7 +156,7 @@ internal sealed class PostgreSqlDatabase : Database
         }
     }
 
-    protected override void OnFailed(DbConnection connection, DbException error)
+    protected internal override void OnFailed(DbConnection connection, DbException error)
     {
         // A deadlock is one statement's matter; anything else that is worth repeating took the server or the network
         // with it, and so every pooled connection.

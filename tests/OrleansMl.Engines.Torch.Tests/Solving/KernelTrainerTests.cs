@@ -73,6 +73,23 @@ public sealed class KernelTrainerTests : IDisposable
     }
 
     [Fact]
+    public void A_class_that_no_center_has_is_ranked_and_calibrated()
+    {
+        // The 50 centers are every 200th row, and all of them are negative.
+        static bool IsRare(int row) => row % 200 == 7;
+        var data = new MemoryDataset(10_000, 0, 2_000)
+            .Number("a", row => A(row) + (IsRare(row) ? 3 : 0))
+            .Number("b", B)
+            .Boolean("y", row => IsRare(row));
+
+        var scores = Train(data, "binary", "centers: 50");
+
+        // Predicting the class's frequency has a log loss of 0.031.
+        Assert.InRange(scores["roc_auc"], 0.99, 1);
+        Assert.InRange(scores["log_loss"], 0, 0.01);
+    }
+
+    [Fact]
     public void An_ensemble_with_a_kernel_model_is_cross_validated_and_exported()
     {
         var data = new MemoryDataset(200, 20, 100)

@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Solving.KernelRidge;
 /// <param name="Centers">Projected rows; fewer than the layer's if the table has fewer rows.</param>
 /// <param name="Weights">Centers × outputs, for the centered targets.</param>
 /// <param name="Mean">The mean of each target.</param>
-/// <param name="Targets">The targets of some of the centers' rows.</param>
+/// <param name="Targets">The targets of the calibration rows.</param>
 /// <param name="LeaveOneOut">The centered score of each of those rows, as if the model had been solved without it.</param>
 internal sealed record KernelFit(
     torch.Tensor Projection,
@@ -22,9 +22,6 @@ internal sealed record KernelFit(
 {
     private const int ChunkRows = 1_024;
 
-    /// <summary>The most rows that get a leave-one-out score.</summary>
-    private const int CheckedRows = 1_500;
-
     /// <summary>Keeps the system solvable when rows repeat.</summary>
     private const double MinPenalty = 1e-6;
 
@@ -32,7 +29,13 @@ internal sealed record KernelFit(
     private const double Jitter = 1e-3;
 
     /// <summary>Solves exactly if every row is a center, and otherwise by the Nyström approximation, in one pass over the rows.</summary>
-    public static KernelFit Solve(KernelLayer layer, KernelRows rows, double penalty, Action pulse)
+    public static KernelFit Solve(
+        KernelLayer layer,
+        KernelRows rows,
+        int[] calibration,
+        double penalty,
+        Action pulse
+    )
     {
         penalty = Math.Max(penalty, MinPenalty);
         var (features, targets) = rows.Sample(layer.Centers);
@@ -45,9 +48,9 @@ internal sealed record KernelFit(
         var gram = MaternKernel.Of(centers, centers);
         pulse();
 
-        var checkedRows = torch.TensorIndex.Slice(step: 1 + (targets.shape[0] / CheckedRows));
+        var (scored, labels) = rows.Read(calibration);
         var (weights, leaveOneOut) = rows.Count <= layer.Centers ? Exactly() : Approximately();
-        return new KernelFit(projection, centers, weights, mean, targets[checkedRows], leaveOneOut);
+        return new KernelFit(projection, centers, weights, mean, labels, leaveOneOut);
 
         (torch.Tensor, torch.Tensor) Exactly()
         {
@@ -55,7 +58,7 @@ internal sealed record KernelFit(
             var factor = torch.linalg.cholesky(gram);
             var solution = centered.cholesky_solve(factor);
             var residuals = solution / factor.cholesky_inverse().diagonal().unsqueeze(1);
-            return (solution, (centered - residuals)[checkedRows]);
+            return (solution, (centered - residuals).index_select(0, torch.tensor(calibration)));
         }
 
         (torch.Tensor, torch.Tensor) Approximately()
@@ -77,16 +80,16 @@ internal sealed record KernelFit(
 
             var factor = torch.linalg.cholesky(normal);
             var solution = moments.cholesky_solve(factor);
-            var ofChecked = gram[checkedRows];
+            var ofScored = MaternKernel.Of(scored.mm(projection), centers);
             var leverages = torch
-                .linalg.solve_triangular(factor, ofChecked.t(), upper: false)
+                .linalg.solve_triangular(factor, ofScored.t(), upper: false)
                 .square()
                 .sum(dim: 0)
                 .clamp_max(1 - MinPenalty)
                 .unsqueeze(1);
             return (
                 solution,
-                (ofChecked.mm(solution) - (leverages * centered[checkedRows])) / (1 - leverages)
+                (ofScored.mm(solution) - (leverages * (labels - mean))) / (1 - leverages)
             );
         }
     }

@@ -9,6 +9,7 @@ namespace OrleansMl.Engines.Torch.Solving.KernelRidge;
 internal sealed class KernelRows(SplitTable table, ModelPlan plan)
 {
     private readonly KernelLayer _layer = (KernelLayer)plan.Combiner[0];
+    private readonly DesignRows _design = new(table, plan);
 
     /// <summary>The number of rows.</summary>
     public int Count => table.Rows;
@@ -20,48 +21,47 @@ internal sealed class KernelRows(SplitTable table, ModelPlan plan)
         return Read([.. Enumerable.Range(0, count).Select(i => (int)((long)i * Count / count))]);
     }
 
-    /// <summary>Returns some rows.</summary>
-    public (torch.Tensor Features, torch.Tensor Targets) Read(int[] rows)
-    {
-        var part = table.Take(rows);
-        return (
-            torch.tensor(Features(part), [rows.Length, _layer.Inputs]),
-            torch.tensor(Targets(part), [rows.Length, _layer.Outputs])
+    /// <summary>Returns some rows, which must be in ascending order.</summary>
+    public (torch.Tensor Features, torch.Tensor Targets) Read(int[] rows) =>
+        (
+            torch.tensor(Features(rows), [rows.Length, _layer.Inputs]),
+            torch.tensor(Targets(rows), [rows.Length, _layer.Outputs])
         );
-    }
 
-    private double[] Features(SplitTable part)
+    private double[] Features(int[] rows)
     {
-        var design = new DesignRows(part, plan);
-        var values = new double[part.Rows * _layer.Inputs];
-        for (var start = 0; start < part.Rows; start += DesignRows.ChunkRows)
+        var values = new double[rows.Length * _layer.Inputs];
+        var (start, loaded) = (0, 0);
+        for (var i = 0; i < rows.Length; i++)
         {
-            var count = design.Load(start);
-            for (var i = 0; i < count; i++)
-            {
-                var row = values.AsSpan((start + i) * _layer.Inputs, _layer.Inputs);
-                for (var j = 0; j < design.Numbers && design.Places[j] >= 0; j++)
-                    row[design.Places[j]] = design.Values[(i * design.Numbers) + j];
-                foreach (var mark in design.Marks.AsSpan(i * design.MarksOfRow, design.MarksOfRow))
-                    row[design.Places[mark]] = 1;
-            }
+            if (rows[i] >= start + loaded)
+                (start, loaded) = (rows[i], _design.Load(rows[i]));
+
+            var from = rows[i] - start;
+            var to = values.AsSpan(i * _layer.Inputs, _layer.Inputs);
+            for (var j = 0; j < _design.Numbers && _design.Places[j] >= 0; j++)
+                to[_design.Places[j]] = _design.Values[(from * _design.Numbers) + j];
+            foreach (
+                var mark in _design.Marks.AsSpan(from * _design.MarksOfRow, _design.MarksOfRow)
+            )
+                to[_design.Places[mark]] = 1;
         }
         return values;
     }
 
-    private double[] Targets(SplitTable part)
+    private double[] Targets(int[] rows)
     {
-        var values = new double[part.Rows * _layer.Outputs];
+        var values = new double[rows.Length * _layer.Outputs];
         var offset = 0;
-        foreach (var (head, target) in plan.Heads.Zip(part.Targets))
+        foreach (var (head, target) in plan.Heads.Zip(table.Targets))
         {
             var width = ((LinearLayer)head.Layers[0]).Outputs;
-            for (var row = 0; row < part.Rows; row++)
+            for (var i = 0; i < rows.Length; i++)
                 WriteTarget(
                     head,
                     target,
-                    row,
-                    values.AsSpan((row * _layer.Outputs) + offset, width)
+                    rows[i],
+                    values.AsSpan((i * _layer.Outputs) + offset, width)
                 );
             offset += width;
         }

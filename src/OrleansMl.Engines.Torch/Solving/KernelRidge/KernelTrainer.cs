@@ -40,7 +40,8 @@ internal sealed class KernelTrainer(
         using var scope = torch.NewDisposeScope();
         var layer = (KernelLayer)Model.Combiner[0];
         var rows = new KernelRows(Tables.Train, Model);
-        var fit = KernelFit.Solve(layer, rows, Config.Optimizer.Penalty, Pulse);
+        var calibration = CalibrationRows.Of(Tables.Train);
+        var fit = KernelFit.Solve(layer, rows, calibration.Rows, Config.Optimizer.Penalty, Pulse);
 
         // A fold may have fewer rows than the layer has centers. The spare centers get no weight.
         var spare = layer.Centers - fit.Centers.shape[0];
@@ -54,7 +55,7 @@ internal sealed class KernelTrainer(
         foreach (var head in Model.Heads)
         {
             var width = ((LinearLayer)head.Layers[0]).Outputs;
-            var (slope, biases) = Calibrate(head, fit, offset, width);
+            var (slope, biases) = Calibrate(head, fit, calibration, offset, width);
             arrays.Add(
                 torch.eye(layer.Outputs, dtype: torch.float64).narrow(0, offset, width) * slope
             );
@@ -74,6 +75,7 @@ internal sealed class KernelTrainer(
     private static (double Slope, double[] Biases) Calibrate(
         HeadPlan head,
         KernelFit fit,
+        CalibrationRows rows,
         int offset,
         int width
     )
@@ -91,6 +93,7 @@ internal sealed class KernelTrainer(
         }
 
         labels = (labels * (1 - head.LabelSmoothing)) + (head.LabelSmoothing / labels.shape[1]);
+        labels *= torch.tensor(rows.Weights).unsqueeze(1);
         if (head.ClassWeights.Count > 0)
             labels *= torch.tensor(head.ClassWeights.ToArray());
 

@@ -56,6 +56,10 @@ internal sealed class ModelPreparation(
             throw new InvalidInputException(
                 $"{id} outputs a representation (an embedding). Such models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
             );
+        if (plan?.IsKernel() == true)
+            throw new InvalidInputException(
+                $"{id} is a kernel model. Its weights contain training rows, so it is not sent to devices. Start from a neural network or a linear model."
+            );
         var model = new DevicePlanModel
         {
             Tensors = ReadTensors(id, weights.Path, spec.Model.Personal),
