@@ -10,8 +10,10 @@ namespace OrleansMl.Benchmarks.Auto;
 /// <param name="Kind"><c>number</c> for regression.</param>
 internal sealed record AutoTable(string Name, string Stem, string Target, string Kind)
 {
-    /// <summary>Reads the test rows as requests, without their empty cells, and their true targets.</summary>
-    public (List<Dictionary<string, object?>> Rows, List<string> Truths) ReadTest()
+    /// <summary>Reads the test rows as requests, with the model's input columns that are not empty, and their true targets.</summary>
+    public (List<Dictionary<string, object?>> Rows, List<string> Truths) ReadTest(
+        HashSet<string> inputs
+    )
     {
         using var parser = new TextFieldParser($"{Stem}.test.csv") { Delimiters = [","] };
         var header = parser.ReadFields()!;
@@ -22,25 +24,25 @@ internal sealed record AutoTable(string Name, string Stem, string Target, string
             rows.Add(
                 header
                     .Zip(cells)
-                    .Where(cell => cell.First != Target && cell.Second.Length > 0)
+                    .Where(cell => inputs.Contains(cell.First) && cell.Second.Length > 0)
                     .ToDictionary(cell => cell.First, object? (cell) => cell.Second)
             );
         }
         return (rows, truths);
     }
 
-    /// <summary>Returns the accuracy or the R² of predictions.</summary>
-    public double Score(IReadOnlyList<string> predictions, IReadOnlyList<string> truths)
+    /// <summary>Returns the accuracy or the R² of predictions. A missing one counts as a wrong class, or as the mean.</summary>
+    public double Score(IReadOnlyList<string?> predictions, IReadOnlyList<string> truths)
     {
         if (Kind != "number")
             return predictions
-                .Zip(truths, (ours, truth) => AreEqual(ours, truth) ? 1.0 : 0)
+                .Zip(truths, (ours, truth) => ours is not null && AreEqual(ours, truth) ? 1.0 : 0)
                 .Average();
 
         var mean = truths.Average(Number);
         var errors = predictions.Zip(
             truths,
-            (ours, truth) => Math.Pow(Number(ours) - Number(truth), 2)
+            (ours, truth) => Math.Pow((ours is null ? mean : Number(ours)) - Number(truth), 2)
         );
         return 1 - (errors.Sum() / truths.Sum(truth => Math.Pow(Number(truth) - mean, 2)));
     }

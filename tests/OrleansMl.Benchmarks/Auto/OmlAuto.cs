@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
+using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Work;
@@ -11,6 +12,9 @@ namespace OrleansMl.Benchmarks.Auto;
 /// <summary>Runs <c>oml auto</c> on a training file, and scores the served model on test rows that the cluster has never seen.</summary>
 internal static class OmlAuto
 {
+    /// <summary>Enough calls for .NET to optimize the client and the silo.</summary>
+    private const int WarmUpCalls = 2_000;
+
     private const int LatencyCalls = 101;
     private const int RowsPerRequest = 500;
 
@@ -44,27 +48,28 @@ internal static class OmlAuto
             new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
         var model = client.Model(search.Model);
-        var (rows, truths) = table.ReadTest();
-        List<string> predictions = [];
+        var signature = await model.GetSignatureAsync(cancellationToken);
+        var (rows, truths) = table.ReadTest([
+            .. signature.Inputs.Select(input => input.Column ?? input.Name),
+        ]);
+        List<string?> predictions = [];
         foreach (var chunk in rows.Chunk(RowsPerRequest))
-        {
-            var response = await model.PredictAsync(chunk, cancellationToken);
-            predictions.AddRange(
-                response.Predictions.Select(row =>
-                    row.Label ?? FormattableString.Invariant($"{row.Value}")
-                )
-            );
-        }
+            predictions.AddRange(await PredictAsync(model, chunk, cancellationToken));
 
+        var accepted = rows.Where((_, i) => predictions[i] is not null).ToList();
         List<double> latencies = [];
-        for (var call = 0; call < LatencyCalls; call++)
+        for (var call = 0; call < WarmUpCalls + LatencyCalls; call++)
         {
             started = Stopwatch.GetTimestamp();
-            await model.PredictAsync(rows[call % rows.Count], cancellationToken);
+            await model.PredictAsync(accepted[call % accepted.Count], cancellationToken);
             latencies.Add(Stopwatch.GetElapsedTime(started).TotalSeconds);
         }
 
-        return new AutoResult(table.Score(predictions, truths), seconds, BenchRow.Median(latencies))
+        return new AutoResult(
+            table.Score(predictions, truths),
+            seconds,
+            BenchRow.Median(latencies[WarmUpCalls..])
+        )
         {
             Trials = search.Trials.Count(trial => trial.Folds > 0),
             UntriedFamilies = search.UntriedFamilies.Count,
@@ -76,5 +81,37 @@ internal static class OmlAuto
                 )
             ),
         };
+    }
+
+    /// <summary>Returns null for a row that the model rejects, such as one with a missing value in a column that had none in training.</summary>
+    private static async Task<List<string?>> PredictAsync(
+        IModelClient model,
+        Dictionary<string, object?>[] rows,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var response = await model.PredictAsync(rows, cancellationToken);
+            return
+            [
+                .. response.Predictions.Select(row =>
+                    row.Label ?? FormattableString.Invariant($"{row.Value}")
+                ),
+            ];
+        }
+        catch (OrleansMlException error)
+            when (error.Message.Contains("is missing", StringComparison.Ordinal))
+        {
+            if (rows.Length == 1)
+                return [null];
+
+            var half = rows.Length / 2;
+            return
+            [
+                .. await PredictAsync(model, rows[..half], cancellationToken),
+                .. await PredictAsync(model, rows[half..], cancellationToken),
+            ];
+        }
     }
 }

@@ -43,6 +43,9 @@ internal static class ShapeWalk
             case LinearLayer linear:
                 Assert.Equal([linear.Inputs], shape);
                 return [linear.Outputs];
+            case KernelLayer kernel:
+                Assert.Equal([kernel.Inputs], shape);
+                return [kernel.Outputs];
             case Conv2dLayer conv:
                 Assert.Equal(conv.InputChannels, shape[0]);
                 return
