@@ -44,9 +44,9 @@ internal sealed class FittedTrees(
                     if (
                         (table == LearntRows || table == LearntRows?.Prefix)
                         && (first, rows) == (0, table.Rows)
-                        && LearntAnswers[i] is { } learnt
+                        && LearntAnswers[i] is { } stored
                     )
-                        return Take(learnt, rows);
+                        return Take(stored, rows);
                     var scores = new double[rows * heads[i].Begin.Length];
                     for (var place = 0; place < scores.Length; place++)
                         scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
@@ -147,15 +147,15 @@ internal sealed class FittedTrees(
             booster.Dispose();
     }
 
-    private HeadPrediction Take(HeadPrediction learnt, int rows)
+    private HeadPrediction Take(HeadPrediction stored, int rows)
     {
         if (rows == LearntRows!.Rows)
-            return learnt;
+            return stored;
 
-        var width = learnt.Values.Length / LearntRows.Rows;
+        var width = stored.Values.Length / LearntRows.Rows;
         return new HeadPrediction(
-            learnt.Values[..(rows * width)],
-            learnt.Classes.Length == 0 ? [] : learnt.Classes[..rows]
+            stored.Values[..(rows * width)],
+            stored.Classes.Length == 0 ? [] : stored.Classes[..rows]
         );
     }
 
