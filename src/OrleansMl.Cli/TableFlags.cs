@@ -31,7 +31,7 @@ internal static class TableFlags
         );
         var names = command.Option<string?>(
             "--names A,B,…",
-            "Column names for a file without a header row. With --header true, these names replace the file's header."
+            "Column names for a file without a header row. To rename the columns of a file that has a header row, also pass --header true."
         );
         var skipLines = command.Option<int?>(
             "--skip-lines N",

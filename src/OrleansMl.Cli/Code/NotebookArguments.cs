@@ -26,7 +26,7 @@ internal sealed class NotebookArguments
         _inferred = Add(
             "-p",
             "--parameter NAME=VALUE",
-            "A notebook parameter; repeatable. True, False, None and numbers are not treated as strings."
+            "A notebook parameter; repeatable. Numbers and the values True, False and None keep their types instead of becoming strings."
         );
         _strings = Add(
             "-r",
@@ -70,7 +70,7 @@ internal sealed class NotebookArguments
         return words is [var path]
             ? (path.Value, parameters.ToJson())
             : throw new InvalidInputException(
-                $"Expected one notebook, got {(words.Count == 0 ? "none" : string.Join(", ", words.Select(word => $"'{word.Value}'")))}. To choose the output file, use --output."
+                $"Expected one notebook, got {(words.Count == 0 ? "none" : string.Join(", ", words.Select(word => $"'{word.Value}'")))}. Pass only the notebook to run; an output file goes after --output."
             );
     }
 

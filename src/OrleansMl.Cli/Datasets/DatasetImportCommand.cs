@@ -54,7 +54,7 @@ internal static class DatasetImportCommand
             );
         var id = command.Option<string?>(
             "--command-id ID",
-            "Idempotency key: repeating an ID returns the original response. Default: a new ID."
+            "Idempotency key. If you repeat the command with the same ID, the original response is returned. Default: a new ID."
         );
         return command.Runs(session =>
             RunAsync(

@@ -24,7 +24,7 @@ internal static class DatasetPrivacyCommand
         );
         var dataset = command.Argument<string>(
             "DATASET",
-            "The dataset's name. You can set a budget before you import the dataset."
+            "The dataset's name. You can set a privacy budget before you import the dataset."
         );
         var file = command.Option<string?>(
             "--set FILE",

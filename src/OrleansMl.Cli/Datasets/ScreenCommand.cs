@@ -29,7 +29,7 @@ internal static class ScreenCommand
         );
         var minScore = command.Option<double?>(
             "--min-score SCORE",
-            "Flag rows that score at least this value (above 0, at most 1). With the default threshold, about two thirds of the flagged rows are really mislabeled."
+            "Flag rows that score at least this value (above 0, at most 1). With the default threshold, about two in three flagged rows turn out to be mislabeled."
         );
         var output = command.Option<string?>(
             "--output FILE",
@@ -37,7 +37,7 @@ internal static class ScreenCommand
         );
         var saveAs = command.Option<string?>(
             "--save-as DATASET",
-            "Save a cleaned dataset under this name. The cleaned dataset leaves out poisoned rows and the training rows that are probably mislabeled."
+            "Save a cleaned dataset under this name. Cleaning removes poisoned rows. It also removes training rows that are probably mislabeled."
         );
         return command.Runs(async session =>
         {

@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version. The rows that the blocked version added are removed from the dataset's latest version."
+                "Block a dataset version. Blocking a version removes the rows that it added from the dataset's latest version."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );
@@ -130,7 +130,7 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var reason = command.Option<string>(
             "--reason WHY",
-            "Why you block or unblock the version. The reason is recorded."
+            "The reason for blocking or unblocking the version. The reason is recorded."
         );
         reason.Required = true;
         return command.Runs(async session =>

@@ -78,7 +78,7 @@ internal static class SubscriptionCommand
         );
         var recompute = command.Option<bool>(
             "--recompute",
-            "Recompute existing predictions and publish them as new events."
+            "Score already processed events again, and publish the predictions as new events."
         );
         return command.Shows(
             session =>

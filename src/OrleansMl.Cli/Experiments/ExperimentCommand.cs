@@ -54,7 +54,7 @@ internal static class ExperimentCommand
         );
         var columns = command.Option<string[]>(
             "--column KEY",
-            "Show this column, such as metrics.rmse, params.depth or tags.team. Repeat this option to sort by several keys."
+            "Show this column, such as metrics.rmse, params.depth or tags.team. Repeat this option to show several columns."
         );
         var limit = command.Option<int?>(
             "--limit",
@@ -121,7 +121,7 @@ internal static class ExperimentCommand
         );
         var experiments = command.Option<string[]>(
             "--experiment NAME",
-            "Look for the runs only in this experiment. Repeat this option to sort by several keys."
+            "Look for the runs only in this experiment. Repeat this option to search several experiments."
         );
         command.Examples("oml experiment compare baseline deeper --experiment churn");
 

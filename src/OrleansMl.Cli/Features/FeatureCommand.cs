@@ -90,7 +90,7 @@ internal static class FeatureCommand
         );
         var feature = command.Argument<string>(
             "FEATURE",
-            "A feature view's name, or VIEW:FEATURE for a single feature. Separate multiple entries with commas."
+            "A feature view's name, or VIEW:FEATURE for a single feature. To read several views or features, separate them with commas."
         );
         var keys = command.Argument<string[]>(
             "KEY=VALUE",
@@ -139,7 +139,7 @@ internal static class FeatureCommand
     {
         var command = new Command(
             "publish",
-            "Publish the latest feature data for serving immediately. Without this command, the cluster publishes new data within a minute."
+            "Publish the latest feature data for serving immediately. The cluster also publishes new data automatically within a minute."
         );
         var views = command.Argument<string[]>(
             "VIEW",

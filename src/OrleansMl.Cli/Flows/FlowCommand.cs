@@ -70,7 +70,7 @@ internal static class FlowCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Save the flow only if its current revision is REVISION. Use 0 to save only if the flow does not exist yet."
+            "Save the flow only if the stored flow is still at this revision. Use 0 to save only if the flow does not exist yet."
         );
         command.Examples($"oml flow set {Example} examples/flow.yaml");
         return command.Shows(
@@ -169,7 +169,7 @@ internal static class FlowCommand
             && data.Statistics.All(split => split.Split != "test" || split.Rows == 0)
         )
             throw new InvalidInputException(
-                $"{data.Id} has no test split, so a flow cannot determine whether a new model version is better. Import the file again ('oml dataset import {dataset} FILE') and train on the new dataset version."
+                $"{data.Id} has no test split, so a flow cannot determine whether a new model version is better. To get a test split, import the file again ('oml dataset import {dataset} FILE'). Then train on the new dataset version."
             );
     }
 
@@ -202,7 +202,7 @@ internal static class FlowCommand
         );
         var of = command.Option<string?>(
             "--of RUN",
-            "The earlier run whose results are reused. Default: the latest."
+            "With --from, reuse the results of this earlier run for the skipped steps. Default: the latest."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         var id = command.Option<string?>(
@@ -247,7 +247,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "backfill",
-            "Run a flow for past dataset versions or past scheduled times, and watch the progress."
+            "Run a flow for earlier dataset versions or for past dates in its schedule. The command shows the progress of the runs."
         );
         var name = Name(command);
         var dataset = command.Option<string?>(

@@ -33,7 +33,7 @@ internal static class ModelFileCommands
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
-            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. 'all' selects every input whose type supports missing values. For tree models, support for missing values is detected automatically."
+            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. 'all' selects every input whose type supports missing values. For tree models, the import detects which inputs accept missing values."
         );
         var sample = command.Option<string?>(
             "--sample FILE",

@@ -21,7 +21,7 @@ internal static class ServingCommand
         );
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Replace the policy only if its current revision is REVISION. If the revision differs, the command exits with code 4."
+            "Replace the policy only if the stored policy is still at this revision; otherwise exit with code 4."
         );
         var force = command.Option<bool>(
             "--force",

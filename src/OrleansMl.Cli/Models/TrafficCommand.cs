@@ -64,7 +64,7 @@ internal static class TrafficCommand
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section. Without a traffic section, requests go to the model's champion, or to the latest version if there is no champion."
+            "Remove the traffic section. Without a traffic section, requests go to the version with the alias 'champion'. If no version has that alias, the latest version is used."
         );
         var force = command.Option<bool>(
             "--force",

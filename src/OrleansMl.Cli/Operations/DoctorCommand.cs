@@ -16,12 +16,12 @@ internal static class DoctorCommand
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. If the silo is running, the checks use its arguments and environment variables. Default: oml-data if it exists, otherwise the installed service's data folder."
+            "The silo's data folder. If the silo is running, 'oml doctor' reads the configuration from that silo's arguments and environment variables. Default: oml-data if it exists, otherwise the installed service's data folder."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",
-            "Extra arguments for the silo. Put them after a double dash, as in '-- --slots cuda:0'.",
+            "Extra arguments for the silo. Put the silo's arguments after a double dash, as in '-- --slots cuda:0'.",
             arity: ArgumentArity.ZeroOrMore
         );
         command.Examples(

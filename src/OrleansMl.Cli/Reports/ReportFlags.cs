@@ -13,7 +13,7 @@ internal static class ReportFlags
     {
         var full = command.Option<bool>(
             "--full",
-            "Compute the full report, which uses more rows. The full report adds gradient attacks, integrated gradients and shadow models, which run in a compute slot."
+            "Compute the full report, which uses more rows. The full report runs in a compute slot and adds three analyses: gradient-based adversarial attacks, integrated gradients, and membership inference with shadow models."
         );
         var data = command.Option<string?>(
             "--data DATASET",
@@ -25,7 +25,7 @@ internal static class ReportFlags
         );
         var split = command.Option<string?>(
             "--split",
-            "The split to evaluate on. By default, the report uses the held-out rows of the training dataset, or all rows of any other dataset."
+            "The split to evaluate on. By default, a report on the training dataset uses the held-out rows. A report on any other dataset uses all rows."
         );
         split.AcceptOnlyFromAmong("test", "validation", "train", "all");
         var groups = command.Option<string[]>(

@@ -63,7 +63,7 @@ internal sealed class AutoImport(
             Print(decision);
         if (manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             throw new InvalidInputException(
-                $"{manifest.Id} is blocked because it failed the dataset's validation rules (expectations). If its rows are correct, run 'oml dataset unblock {manifest.Id} --reason WHY' and then 'oml auto {dataset}'."
+                $"{manifest.Id} is blocked because it failed the dataset's validation rules (expectations). If the version's rows are correct, run 'oml dataset unblock {manifest.Id} --reason WHY' and then 'oml auto {dataset}'."
             );
 
         if (latest is not null)
@@ -107,7 +107,7 @@ internal sealed class AutoImport(
             when (keepsColumns && error.Code == OrleansMlErrorCodes.InvalidInput)
         {
             throw new InvalidInputException(
-                $"{Path.GetFileName(file)} does not match the columns of the existing dataset '{dataset}': {error.Message} To create a separate dataset, pass a different --name. To replace the existing dataset, pass --name {dataset}.",
+                $"{Path.GetFileName(file)} does not match the columns of the existing dataset '{dataset}': {error.Message} To create a separate dataset, pass a different --name. To replace the existing dataset instead, pass its name explicitly: --name {dataset}.",
                 error
             );
         }

@@ -13,7 +13,7 @@ internal static class EvaluateCommand
     {
         var command = new Command(
             "evaluate",
-            "Evaluate a served model by sending it HTTP requests. The model's scores are compared with a baseline and with the scores from training."
+            "Evaluate a served model by sending it HTTP requests. The command compares the resulting metrics with a baseline and with the metrics reported during training."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -36,7 +36,7 @@ internal static class EvaluateCommand
         split.AcceptOnlyFromAmong("train", "validation", "test");
         var target = command.Option<string?>(
             "--target COLUMN",
-            "The ground-truth column, or the model output to evaluate. Default: the model's first output."
+            "The target to evaluate. Give the name of a ground-truth column or of a model output. Default: the model's first output."
         );
         var images = command.Option<string?>(
             "--images IDX",
@@ -48,7 +48,7 @@ internal static class EvaluateCommand
         );
         var classes = command.Option<string?>(
             "--class-names A,B,…",
-            "The class names for the labels 0, 1, … in the --labels file. Use this option if the model predicts class names."
+            "The class names for the labels 0, 1, … in the --labels file. Use this option if the model predicts class names rather than class numbers."
         );
         var batch = command.Option(
             "--batch-size",
@@ -62,7 +62,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit with code 1 if the scores differ from those reported by training. The accuracy must match exactly."
+            "Exit with code 1 if the scores differ from those reported by training. Even a tiny difference in accuracy fails the check."
         );
         var minimum = command.Option<double?>(
             "--min-accuracy 0…1",

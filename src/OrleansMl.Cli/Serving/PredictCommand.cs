@@ -43,7 +43,7 @@ internal static class PredictCommand
         index.AllowMultipleArgumentsPerToken = true;
         var explain = command.Option<string?>(
             "--explain METHOD",
-            "Show each feature's contribution: occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file."
+            "Show each feature's contribution to the prediction. METHOD is occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file."
         );
         explain.AcceptOnlyFromAmong("occlusion", "shapley", "shapley-sampling");
         var samples = command.Option(

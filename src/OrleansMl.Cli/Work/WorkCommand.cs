@@ -112,7 +112,7 @@ internal static class WorkCommand
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "Run the task on a training silo, in a compute slot that has this accelerator. Without this option, the task uses no training slot: each kind of task has its own slots."
+            "Run the task on a training silo, in a compute slot that has this accelerator. Without this option, the task runs in a slot reserved for its kind of task, not in a training slot."
         );
         accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(

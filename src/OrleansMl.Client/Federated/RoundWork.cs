@@ -196,7 +196,7 @@ internal sealed class RoundWork(
             );
         if (_plan.Clusters > 1 && Task.Chosen is null)
             throw new InvalidOperationException(
-                $"Job '{Task.Job}' has {_plan.Clusters} models, and this device has not chosen one. Call {nameof(LocalTask)}.{nameof(LocalTask.Choose)} to select the model that performs best on the device's examples."
+                $"Job '{Task.Job}' has {_plan.Clusters} models, and this device has not chosen one to train. Call {nameof(LocalTask)}.{nameof(LocalTask.Choose)} to select the model that performs best on the device's examples."
             );
         var delta = new float[layout.Elements];
         // The other models' changes are 0.

@@ -150,7 +150,7 @@ public static partial class CodeArchive
                 .Any(c => c.Item == '/' && paths.Contains(path[..c.Index]));
             if (isBelowFile || !paths.Add(path))
                 throw new InvalidInputException(
-                    $"code: the path '{path}' conflicts with another file."
+                    $"code: the path '{path}' conflicts with another file in the archive. Paths must be unique, and a file cannot also be a folder."
                 );
         }
         return files;

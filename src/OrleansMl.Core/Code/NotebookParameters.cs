@@ -22,7 +22,7 @@ public sealed partial class NotebookParameters
         ArgumentNullException.ThrowIfNull(value);
         if (NotFinite().IsMatch(value.Trim()))
             throw new InvalidInputException(
-                $"{name}: expected a finite number, got '{value}'. Pass it as a string with -r, and convert it with float() in the notebook."
+                $"{name}: expected a finite number, got '{value}'. Pass the value as a string with the option -r, then convert the string with float() in the notebook."
             );
 
         _values[name] = value switch

@@ -68,7 +68,7 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
     {
         if (++_count > MostSlices)
             throw new InvalidInputException(
-                $"slices.{name}: the column has more than {MostSlices} distinct values, and each value becomes a slice. Use a categorical column, or a condition such as 'weight > 5'."
+                $"slices.{name}: the column has more than {MostSlices} distinct values, too many to create a slice for each. Use a categorical column, or a condition such as 'weight > 5'."
             );
         return new SliceComparisonAccumulator(
             value == Missing

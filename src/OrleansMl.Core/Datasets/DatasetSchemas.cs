@@ -64,7 +64,7 @@ public static class DatasetSchemas
                 Kind = ColumnKind.Number,
             }
             : throw new InvalidInputException(
-                $"Cannot append to {parent.Id}: column '{column.Name}' would have to become floating point to hold the new values, but its integers beyond 2^53 would lose precision. Round the new values to integers, or import all rows again."
+                $"Cannot append to {parent.Id}: column '{column.Name}' would have to become floating point to hold the new values. In that conversion, existing integers beyond 2^53 would lose precision. Round the new values to integers, or import all rows again."
             );
     }
 

@@ -65,7 +65,7 @@ public sealed class SplitAssigner
             );
         if (policy.Column is not null && policy.Kind != SplitKind.Given)
             throw new InvalidInputException(
-                $"splits: the split column '{policy.Column}' requires kind 'given', got {policy.Kind}. Set kind to 'given', or omit the column."
+                $"splits: the split column '{policy.Column}' requires kind 'given', got {policy.Kind}. Set 'kind' to 'given', or do not specify a split column."
             );
         if (policy.StratifyBy is not null && policy.Kind == SplitKind.Given)
             throw new InvalidInputException(
@@ -73,15 +73,15 @@ public sealed class SplitAssigner
             );
         if (policy.StratifyBy is not null && (policy.Time ?? policy.Group) is { } column)
             throw new InvalidInputException(
-                $"splits: rows cannot be both stratified by '{policy.StratifyBy}' and split by '{column}'; remove one of them."
+                $"splits: rows cannot be both stratified by '{policy.StratifyBy}' and split by '{column}'; remove one of the two settings."
             );
         if (policy is { Kind: SplitKind.Random, Time: { } time })
             throw new InvalidInputException(
-                $"splits: rows cannot be split both at random and by the time column '{time}'; remove one of them."
+                $"splits: rows cannot be split both at random and by the time column '{time}'. Remove either the random split or the time column."
             );
         if (policy.Time is not null && policy.Time == policy.Group)
             throw new InvalidInputException(
-                $"splits: expected different time and group columns, got '{policy.Time}' for both. Remove the group column: rows with equal times already stay in the same split."
+                $"splits: the time column and the group column must be different, but both are '{policy.Time}'. Remove the group column: rows with equal times already stay in the same split."
             );
     }
 

@@ -28,7 +28,7 @@ public static class OwnEvents
         if (plan.Time is null)
             return isSameDataset
                 ? throw new InvalidInputException(
-                    $"Feature view {view} is a static table (it has no time column), so it cannot be joined to its own source dataset '{table.Id.Name}'. The join would leak each row's own label into its features. Add 'time: COLUMN' to the view, so that each row's features come only from earlier rows."
+                    $"Feature view {view} is a static table (it has no time column). A static view cannot be joined to its own source dataset '{table.Id.Name}'. The join would leak each row's own label into its features. Add 'time: COLUMN' to the view, so that each row's features come only from earlier rows."
                 )
                 : null;
 

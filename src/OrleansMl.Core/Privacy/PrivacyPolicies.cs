@@ -53,7 +53,7 @@ public static class PrivacyPolicies
                 > MaxDeclaredCharacters
         )
             throw new InvalidInputException(
-                $"columns: expected at most {PrivacyPolicy.MaxColumns:N0} columns, {PublicColumn.MaxValues:N0} values and {MaxDeclaredCharacters:N0} characters in total, got {policy.Columns.Count:N0} columns and {values.Count:N0} values. Declare only each column's most frequent values."
+                $"columns: expected at most {PrivacyPolicy.MaxColumns:N0} columns, {PublicColumn.MaxValues:N0} values and {MaxDeclaredCharacters:N0} characters in total. The privacy policy declares {policy.Columns.Count:N0} columns and {values.Count:N0} values. Declare only each column's most frequent values."
             );
     }
 

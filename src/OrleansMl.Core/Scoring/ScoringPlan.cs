@@ -66,7 +66,7 @@ public sealed class ScoringPlan
         return twice is null && plan.Schema.All(c => c.Name != DatasetSplits.ColumnName)
             ? plan
             : throw new InvalidInputException(
-                $"keep: two columns of the scored dataset would have the name '{twice?.Key ?? DatasetSplits.ColumnName}'. Set a prefix for the names of the model's output columns."
+                $"keep: two columns of the scored dataset would have the name '{twice?.Key ?? DatasetSplits.ColumnName}'. To avoid the duplicate name, set a prefix for the model's output columns."
             );
     }
 

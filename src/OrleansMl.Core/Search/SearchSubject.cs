@@ -23,7 +23,7 @@ public static class SearchSubject
             && ((ask.Time ?? ask.Group) is not null || ask.Except.Count + ask.Features.Count > 0)
         )
             throw new InvalidInputException(
-                "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. Instead, set these keys in the training configuration: cross_validation.time, cross_validation.group, input_features.except and features."
+                "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. Use the equivalent keys in the training configuration instead: 'cross_validation.time', 'cross_validation.group', 'input_features.except' and 'features'."
             );
         if (ask is { Training: not null, ExcludeModels.Count: > 0 })
             throw new InvalidInputException(

@@ -118,7 +118,7 @@ public sealed class ClusterTokens(
             throw Unknown(token, id);
         if (entry is null || entry.Until <= time.GetUtcNow())
             throw new AccessRefusedException(
-                $"The token was issued to the API key '{subject}' ({id}), whose secret was replaced or has expired. Request a new token with the new secret."
+                $"The token was issued to the API key '{subject}' ({id}), but that key's secret was replaced or has expired. Request a new token with the new secret."
             );
     }
 

@@ -91,12 +91,12 @@ public static class ProjectChanges
         bool HasPrefix(string text) => text.StartsWith(prefix, StringComparison.Ordinal);
         if (keys.FirstOrDefault(key => key.Models.Any(HasPrefix)) is { } limited)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: key '{limited.Name}' ({limited.Id}) is limited to the models {string.Join(", ", limited.Models)}. Models whose names begin with '{prefix}' would belong to the new project, so the key would lose access to them. Revoke the key, or choose another project name."
+                $"Project '{name}' cannot be created: key '{limited.Name}' ({limited.Id}) would lose access to models. The key is limited to the models {string.Join(", ", limited.Models)}. Models whose names begin with '{prefix}' would belong to the new project. Revoke the key, or choose another project name."
             );
         var shares = table.Find(ProjectSnapshot.DefaultName)!.Shares;
         if (shares.FirstOrDefault(share => HasPrefix(share.Name)) is { } shared)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' would move into the new project, but is currently shared with project '{shared.With}'. Stop sharing this resource, or choose another project name."
+                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' has this project's name as a prefix and would move into the project. However, the resource is currently shared with project '{shared.With}'. Stop sharing this resource, or choose another project name."
             );
 
         return new ProjectSnapshot
@@ -146,7 +146,7 @@ public static class ProjectChanges
             throw NotFound(share.With);
         if (share.With == project.Name)
             throw new InvalidInputException(
-                $"'{share.Name}' already belongs to project '{share.With}'. Specify a different project to share this resource with."
+                $"'{share.Name}' already belongs to project '{share.With}'. Share it with a different project."
             );
         if (project.Shares.Contains(share))
             return project;

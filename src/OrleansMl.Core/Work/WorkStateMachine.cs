@@ -133,7 +133,7 @@ public sealed record WorkStateMachine
             throw new ArgumentOutOfRangeException(
                 nameof(end),
                 end.Outcome,
-                "A task attempt that ended without a result cannot be recorded as 'Running' or 'Succeeded'."
+                "The task attempt ended without a result, so its outcome cannot be 'Running' or 'Succeeded'."
             );
 
         var closed = this with

@@ -64,7 +64,7 @@ internal sealed class IdxFile : IDisposable
         Span<byte> more = stackalloc byte[1];
         if (_stream.Read(more) > 0)
             throw new InvalidInputException(
-                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got more: trailing bytes after the last row."
+                $"{Name}: expected {ContentBytes} bytes for {Describe()}, but the file has trailing bytes after the last row."
             );
     }
 

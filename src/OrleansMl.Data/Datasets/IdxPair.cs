@@ -57,7 +57,7 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
         }
         if (labels.Count > 0)
             throw new InvalidInputException(
-                $"{labels[0].Name}: expected a matching image file, whose name has 'images' in place of 'labels'; got {Names(images)}."
+                $"{labels[0].Name}: expected a matching image file. Its name must be the label file's name with 'images' in place of 'labels'. Image files given: {Names(images)}."
             );
         // Training rows first, in whatever order the files were named.
         return [.. pairs.OrderBy(p => DatasetSplits.OfFileName(p.Images.Name) ?? 0)];
@@ -67,11 +67,11 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
     {
         if (Labels is not null && Images.Rows != Labels.Rows)
             throw new InvalidInputException(
-                $"{Labels.Name}: expected {Images.Rows} labels for the images of {Images.Name}, got {Labels.Rows}."
+                $"{Labels.Name}: expected {Images.Rows} labels, one for each image in {Images.Name}, got {Labels.Rows}."
             );
         if (!Images.Dimensions.Skip(1).SequenceEqual(first.Dimensions.Skip(1)))
             throw new InvalidInputException(
-                $"{Images.Name}: expected images of {string.Join('x', first.Dimensions.Skip(1))} as in {first.Name}, got {string.Join('x', Images.Dimensions.Skip(1))}."
+                $"{Images.Name}: expected images of size {string.Join('x', first.Dimensions.Skip(1))} to match {first.Name}, got {string.Join('x', Images.Dimensions.Skip(1))}."
             );
     }
 

@@ -79,7 +79,7 @@ internal sealed class ModelParts
         ];
         if (missing.Length > 0)
             throw new InvalidInputException(
-                $"{_model.Name} stores weights in {Names(missing)}, which {(missing.Length == 1 ? "was" : "were")} not uploaded with it. Upload all files together: oml model import MODEL {_model.Name} {Names(missing, quote: "")}; over HTTP, send them as parts of a multipart/form-data body."
+                $"{_model.Name} stores weights in {Names(missing)}, which {(missing.Length == 1 ? "was" : "were")} not uploaded with it. Upload all files together: oml model import MODEL {_model.Name} {Names(missing, quote: "")} (over HTTP, send the files as parts of a multipart/form-data body)."
             );
         foreach (var tensor in tensors)
         {

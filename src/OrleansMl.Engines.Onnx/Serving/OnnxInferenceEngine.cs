@@ -34,7 +34,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
             && !OrtEnv.Instance().GetAvailableProviders().Contains(CudaProvider)
         )
             throw new InvalidOperationException(
-                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support; build with -p:Accelerator=cuda or set it to cpu."
+                $"{nameof(OnnxEngineOptions)}.{nameof(OnnxEngineOptions.ExecutionProvider)} is cuda, but this build's ONNX Runtime has no CUDA support. Build with -p:Accelerator=cuda, or set ExecutionProvider to cpu."
             );
     }
 

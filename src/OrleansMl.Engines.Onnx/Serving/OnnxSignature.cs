@@ -122,7 +122,7 @@ internal static class OnnxSignature
             var actual =
                 graph.FirstOrDefault(t => t.Name == tensor.Name)
                 ?? throw new InvalidInputException(
-                    $"the signature declares the {what} '{tensor.Name}', which the model does not have; it has {names}."
+                    $"the signature declares the {what} '{tensor.Name}', which the model does not have. The model has {names}."
                 );
             // An imported model's output shapes were measured, and the warm-up checks them against a run.
             var isMeasured = what == "output" && tensor.Dimensions is not null;
@@ -136,14 +136,14 @@ internal static class OnnxSignature
                 )
             )
                 throw new InvalidInputException(
-                    $"the signature declares the {what} {Describe(tensor)}, but the model has {Describe(actual)}."
+                    $"the signature declares the {what} {Describe(tensor)}, but the model has {Describe(actual)}. The datatype and shape must match."
                 );
         }
         // Outputs may be left undeclared; an input can't be left out of a call.
         var missing = graph.FirstOrDefault(t => !t.Optional && declared.All(d => d.Name != t.Name));
         if (missing is not null && what == "input")
             throw new InvalidInputException(
-                $"the model needs the {what} {Describe(missing)}, which the signature does not declare."
+                $"the model needs the {what} {Describe(missing)}, but the model's signature does not declare that input."
             );
     }
 

@@ -192,7 +192,7 @@ internal sealed unsafe class CpuLayerCompiler : IDisposable
                 );
             default:
                 throw new NotSupportedException(
-                    $"The layer type {layer.GetType().Name} is not supported at {name}."
+                    $"Layer '{name}' has the type {layer.GetType().Name}, which is not supported."
                 );
         }
     }

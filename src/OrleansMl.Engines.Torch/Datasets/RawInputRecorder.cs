@@ -70,7 +70,7 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
                 ];
             default:
                 throw new NotSupportedException(
-                    $"Raw inputs cannot be recorded for {input.Transform.GetType().Name}."
+                    $"Sample input rows cannot be recorded for the transform {input.Transform.GetType().Name}."
                 );
         }
     }

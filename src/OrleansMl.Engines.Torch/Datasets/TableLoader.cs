@@ -117,7 +117,7 @@ internal sealed class TableLoader(
         if (filled[0].Rows == 0 && !AllowsEmpty)
             throw new InvalidInputException(
                 choice is { New: 0 }
-                    ? $"None of the rows added to {dataset.Id} is in the training split. Append more rows, or remove 'rows: new' from the configuration to train on all rows."
+                    ? $"None of the rows added to {dataset.Id} is in the training split. Append more rows, or train on all rows by removing 'rows: new' from the configuration."
                     : $"No training row of {dataset.Id} has a value for every output: {string.Join(", ", plan.Heads.Select(head => $"'{head.Column}'"))}."
             );
         var replayed = continuation?.Replay > 0 && filled[3].Rows > 0;

@@ -82,7 +82,7 @@ internal static class ImportRoots
             || !File.Exists(real)
         )
             throw new NotFoundException(
-                $"File '{path}' was not found in the directories listed in {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}.{(project is ProjectSnapshot.DefaultName ? "" : $" Project '{project}' can import only from the subdirectory '{project}' of those directories.")}"
+                $"File '{path}' was not found in the directories listed in {GatewayOptions.Section}:{nameof(GatewayOptions.ImportRoots)}.{(project is ProjectSnapshot.DefaultName ? "" : $" Project '{project}' can import only from a subdirectory named '{project}' inside a listed directory.")}"
             );
         return new ImportFile(Path.GetFileName(path), null, real);
     }

@@ -236,7 +236,7 @@ internal static class MlflowExperimentEndpoints
         var experiment = await FindAsync(call);
         if (call.Scope.ProjectOf(name) != experiment.Project)
             throw new InvalidInputException(
-                $"Experiment '{experiment.Name}' belongs to project '{experiment.Project}', but the name '{name}' belongs to project '{call.Scope.ProjectOf(name)}'. Experiments cannot move between projects: keep the name's prefix."
+                $"Experiment '{experiment.Name}' belongs to project '{experiment.Project}', but renaming it to '{name}' would move it to project '{call.Scope.ProjectOf(name)}'. Experiments cannot move between projects, so the new name must keep the same project prefix."
             );
 
         AuditTrail.Note(call.Context, $"to {call.Scope.FullName(name)}");
@@ -254,7 +254,7 @@ internal static class MlflowExperimentEndpoints
         var experiment = await FindAsync(call);
         if (experiment.IsDeleted == isDeleted)
             throw new NotFoundException(
-                $"No Experiment with id={call.Fields.Text("experiment_id")} exists that can be {(isDeleted ? "deleted: it is already deleted" : "restored: it is not deleted")}."
+                $"No Experiment with id={call.Fields.Text("experiment_id")} exists that can be {(isDeleted ? "deleted. The experiment is already deleted" : "restored. The experiment is not deleted")}."
             );
 
         await call.Scope.Store.SetExperimentDeletedAsync(experiment.Id, isDeleted, call.Aborted);

@@ -58,7 +58,7 @@ internal static class ImportedSignature
         // The graph's own names in another order would swap the classes.
         if (given.Count != own.Count || own.ToHashSet().SetEquals(given))
             throw new InvalidInputException(
-                $"label: the model's classes are {ImportedColumns.Quote(own)}; got {ImportedColumns.Quote(given)}. Omit the labels, or give one new name per class in the model's order."
+                $"label: the model's classes are {ImportedColumns.Quote(own)}; got {ImportedColumns.Quote(given)}. Omit the labels to keep the model's class names. To rename the classes, give one new name per class, in the same order."
             );
         return signature with { ClassLabels = Distinct(given), ClassValues = own };
     }
@@ -83,7 +83,7 @@ internal static class ImportedSignature
             )
         )
             throw new InvalidInputException(
-                $"label: {labels} class labels were given, but no output of the model has {labels} columns: {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
+                $"label: {labels} class labels were given, but no output of the model has {labels} columns. The model's outputs are {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
             );
     }
 

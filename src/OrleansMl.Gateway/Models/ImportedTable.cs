@@ -32,7 +32,7 @@ internal static class ImportedTable
         var widths = inputs.ConvertAll(WidthOf);
         if (widths.Sum() != columns.Count)
             throw new InvalidInputException(
-                $"columns: expected {widths.Sum()} names for the model's {(inputs.Count == 1 ? "input" : "inputs")} {ImportedColumns.Quote(inputs.ConvertAll(input => input.Name))}, got {columns.Count}. List the columns that the model was trained on, in training order, without the target."
+                $"columns: expected {widths.Sum()} column names for the model's {(inputs.Count == 1 ? "input" : "inputs")} {ImportedColumns.Quote(inputs.ConvertAll(input => input.Name))}, got {columns.Count}. List the columns that the model was trained on, in training order, without the target."
             );
 
         return signature with
@@ -63,7 +63,7 @@ internal static class ImportedTable
                 output.Shape is [_, var width] && width == signature.ClassLabels.Count
             )
             ?? throw new InvalidInputException(
-                $"target: the model cannot be evaluated against '{target}', because no output has one value per row. If the model returns class scores, also pass its class labels."
+                $"target: the model cannot be evaluated against '{target}'. Evaluation needs an output with one value per row, and the model has none. If the model returns class scores, also pass its class labels."
             );
         return signature with
         {
@@ -79,7 +79,7 @@ internal static class ImportedTable
     private static long WidthOf(TensorSignature input) =>
         ImportedColumns.WidthOf(input)
         ?? throw new InvalidInputException(
-            $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k], where the batch dimension N is dynamic or 1."
+            $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k]. The batch dimension N must be dynamic or have size 1."
         );
 
     private static IEnumerable<TensorSignature> Assign(
@@ -103,7 +103,7 @@ internal static class ImportedTable
             List<string> own = [.. columns.Skip(next).Take((int)width)];
             if (name is not null && !own.Contains(name))
                 throw new InvalidInputException(
-                    $"columns: '{name}' belongs to the model's input '{input.Name}', but is listed in the wrong position. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
+                    $"columns: '{name}' is listed in the wrong position. This column belongs to the model's input '{input.Name}'. List the columns in the order of the inputs: {ImportedColumns.Quote(inputs.ConvertAll(other => other.Name))}."
                 );
             assigned.Add(ImportedColumns.Assign(input, own));
             next += own.Count;

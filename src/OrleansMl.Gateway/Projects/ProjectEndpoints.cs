@@ -122,14 +122,14 @@ internal static class ProjectEndpoints
     {
         if (await contents.FindPrefixedAsync(name, cancellationToken) is { } resource)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {resource} would move from the default project to the new project, because its name starts with '{name}.'. Choose another project name."
+                $"Project '{name}' cannot be created: {resource} already has the prefix '{name}.', so it would move from the default project to the new project. Choose another project name."
             );
 
         foreach (var kind in new[] { ResourceKind.Flow, ResourceKind.Task })
         {
             if (await contents.ExistsAsync(kind, name, cancellationToken))
                 throw new ConflictException(
-                    $"Project '{name}' cannot be created: the default project has the {kind.Noun()} '{name}', and a project cannot have the same name as a flow or task. Choose another project name."
+                    $"Project '{name}' cannot be created: the default project has the {kind.Noun()} '{name}'. A project cannot have the same name as a flow or task. Choose another project name."
                 );
         }
     }

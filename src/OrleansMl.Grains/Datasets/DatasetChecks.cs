@@ -49,7 +49,7 @@ internal static class DatasetChecks
 
         if (commit is { ParentShards: not null, AppendTo: null })
             throw new InvalidInputException(
-                $"dataset '{name}': the request replaces the data files (shards) of an earlier version, but does not specify that version."
+                $"dataset '{name}': the request replaces the data files (shards) of an earlier version, but does not say which version."
             );
         if (commit.NewShards.Count == 0)
             throw new InvalidInputException($"dataset '{name}': the commit contains no shards.");
@@ -76,7 +76,7 @@ internal static class DatasetChecks
         var split = manifest.Statistics.Sum(statistics => statistics.Rows);
         if (split != manifest.Rows)
             throw new InvalidInputException(
-                $"dataset '{manifest.Id.Name}': its shards have {manifest.Rows} rows, but the row counts of its splits add up to {split}."
+                $"dataset '{manifest.Id.Name}': its shards have {manifest.Rows} rows in total, but its splits have {split} rows in total."
             );
     }
 
@@ -88,7 +88,7 @@ internal static class DatasetChecks
             && !replaced.Select(s => s.Rows).SequenceEqual(parent.Shards.Select(s => s.Rows))
         )
             throw new InvalidInputException(
-                $"dataset {parent.Id}: the request must replace all {parent.Shards.Count} shards (data files) of this version, each with a shard that has the same number of rows."
+                $"dataset {parent.Id}: the request must replace all {parent.Shards.Count} shards (data files) of this version. Each new shard must have as many rows as the shard that it replaces."
             );
 
         if (parent.Schema.Count != commit.Schema.Count)
@@ -121,7 +121,7 @@ internal static class DatasetChecks
         var bytes = JsonSerializer.SerializeToUtf8Bytes(manifest, ContractsJson.Options).Length;
         if (bytes > maxBytes)
             throw new InvalidInputException(
-                $"dataset {manifest.Id}: expected a manifest of at most {maxBytes} bytes as JSON, got {bytes}; import fewer columns, or re-import the whole dataset to merge its shards."
+                $"dataset {manifest.Id}: expected a manifest of at most {maxBytes} bytes, got {bytes}. The manifest lists the dataset's columns and data files. Import fewer columns, or re-import the whole dataset to merge its data files."
             );
     }
 

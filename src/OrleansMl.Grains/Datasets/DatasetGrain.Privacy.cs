@@ -124,7 +124,7 @@ internal sealed partial class DatasetGrain
             .FirstOrDefault(holder => !charged.Contains(holder));
         if (user is not null)
             throw new ConflictException(
-                $"Dataset '{Name}' cannot become private, because {projects.DescribeHolder(Name, new() { Holder = user, Version = 0 })} has already used its rows and may reveal them. Import the rows under a new name, and make that dataset private before it is used."
+                $"Dataset '{Name}' cannot become private, because {projects.DescribeHolder(Name, new() { Holder = user, Version = 0 })} has already used the dataset and could reveal its rows. Import the rows under a new name, and make that dataset private before it is used."
             );
     }
 

@@ -147,7 +147,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"Cannot mark dataset '{Name}' as in use: expected the name of the task or model version that uses the dataset, got '{hold.Holder}'."
+                $"Cannot mark dataset '{Name}' as in use: the request must name the task or model version that uses the dataset, but names '{hold.Holder}'."
             );
 
         var state = _state.Current;
@@ -157,7 +157,7 @@ internal sealed partial class DatasetGrain(
             return;
         if (state.Holds.Count >= _options.HoldLimit)
             throw new ConflictException(
-                $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions, the maximum allowed."
+                $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions. No more references are allowed."
             );
 
         await _state.CommitAsync(state with { Holds = [.. state.Holds, hold] });
@@ -275,7 +275,7 @@ internal sealed partial class DatasetGrain(
             throw VersionNotFound(appendTo);
         if (appendTo != LatestVersion)
             throw new ConflictException(
-                $"Rows can only be appended to the newest version of dataset '{Name}', which is {LatestVersion}, not {appendTo}. Repeat the import to append to the newest version."
+                $"Cannot append rows to version {appendTo} of dataset '{Name}', because the newest version is {LatestVersion}. Repeat the import to append to the newest version."
             );
 
         return await VersionGrain(appendTo).GetAsync(cancellationToken)
@@ -369,7 +369,7 @@ internal sealed partial class DatasetGrain(
         var manifest = await ReadVersionAsync(previous.Version, cancellationToken);
         if (manifest is null)
             throw new ConflictException(
-                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted; use a new command id to import again."
+                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted. To import the data again, send a new command ID."
             );
 
         var hasSameShards = manifest

@@ -199,7 +199,7 @@ internal sealed class FlowGrain(
             : GetBackfillTimes(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
-                $"backfill: the range must contain 1 to {BackfillDocument.MostRuns} dataset versions or schedule times, but it contains {(found.Count == 0 ? "none" : "more")}."
+                $"backfill: the range must contain 1 to {BackfillDocument.MostRuns} dataset versions or scheduled run times, but it contains {(found.Count == 0 ? "none" : "more")}."
             );
 
         List<BackfillTrigger> runs =
@@ -440,7 +440,7 @@ internal sealed class FlowGrain(
         if (Timetable is not { } timetable || backfill.From is not { } from)
             throw new InvalidInputException(
                 Timetable is null
-                    ? $"backfill: flow '{Name}' has no schedule; specify a dataset whose versions to backfill."
+                    ? $"backfill: flow '{Name}' has no schedule; to backfill dataset versions instead, specify a dataset."
                     : "from: specify the start time of the backfill."
             );
 

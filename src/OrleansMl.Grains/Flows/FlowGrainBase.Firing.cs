@@ -66,7 +66,7 @@ internal abstract partial class FlowGrainBase
             await SubmitStartingAsync(cancellationToken);
         if (State.Starting is { } other)
             throw new UnavailableException(
-                $"{Title} cannot run now, because its earlier job (due at {other.Due:O}) has not been submitted yet. Try again in a minute. The earlier job is delayed by this error: {other.Error}"
+                $"{Title} cannot run now: an earlier job, due at {other.Due:O}, is still waiting to be submitted. Try again in a minute. The earlier job is delayed by this error: {other.Error}"
             );
 
         await ProcessFiringAsync(

@@ -64,7 +64,7 @@ internal static class ModelChecks
 
         if (registration.ExpectedLatest is { } expected && expected != state.LastVersion)
             throw new ConflictException(
-                $"The latest version of '{name}' was expected to be {(expected == 0 ? "none" : $"version {expected}")}, but is {(state.LastVersion == 0 ? "none" : $"version {state.LastVersion}")}; check its current versions and try again."
+                $"The request expected the latest version of '{name}' to be {(expected == 0 ? "none" : $"version {expected}")}, but the latest is {(state.LastVersion == 0 ? "none" : $"version {state.LastVersion}")}. Check the model's current versions and try again."
             );
     }
 
@@ -96,7 +96,7 @@ internal static class ModelChecks
         {
             if (string.IsNullOrEmpty(tensor.Name) || !names.Add(tensor.Name))
                 throw new InvalidInputException(
-                    $"model '{name}': {kind} names must be unique and not empty, got '{tensor.Name}'."
+                    $"model '{name}': every {kind} needs a unique, non-empty name, got '{tensor.Name}'."
                 );
             if (TensorDatatypes.SizeOf(tensor.Datatype) is null)
                 throw new InvalidInputException(
@@ -111,7 +111,7 @@ internal static class ModelChecks
                 )
             )
                 throw new InvalidInputException(
-                    $"model '{name}': {kind} '{tensor.Name}' of datatype {tensor.Datatype} allows missing values, which is only supported for inputs of datatype FP16, BF16, FP32, FP64, INT64 or BYTES."
+                    $"model '{name}': {kind} '{tensor.Name}' of datatype {tensor.Datatype} cannot allow missing values. Missing values are only supported for inputs of datatype FP16, BF16, FP32, FP64, INT64 or BYTES."
                 );
             foreach (var dimension in tensor.Shape)
             {

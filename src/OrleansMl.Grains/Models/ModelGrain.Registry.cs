@@ -109,7 +109,7 @@ internal sealed partial class ModelGrain
         );
         if (objection is not null)
             throw new ConflictException(
-                $"{Name}@{version} is the champion. Deleting it would send its requests to version {successor}, which {objection}. Move or delete the alias '{PromotionPolicy.ChampionAlias}' first."
+                $"{Name}@{version} is the champion. Deleting the champion would send its requests to version {successor}, but that version {objection}. Move or delete the alias '{PromotionPolicy.ChampionAlias}' first."
             );
     }
 

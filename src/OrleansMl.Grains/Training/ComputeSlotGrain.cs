@@ -25,6 +25,6 @@ internal sealed class ComputeSlotGrain(IServiceProvider services) : Grain, IComp
     private IWorkerSupervisor Supervisor() =>
         services.GetService<IWorkerSupervisor>()
         ?? throw new UnavailableException(
-            $"Slot {this.GetPrimaryKeyString()} was placed on a silo that has no training slots."
+            $"Slot {this.GetPrimaryKeyString()} is unavailable: it was assigned to a silo that cannot run training."
         );
 }

@@ -12,7 +12,7 @@ internal sealed partial class TrainingRunGrain
     protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
         Spec.Privacy is not null && State.Weights is not null
             ? throw new ConflictException(
-                $"Run '{Id}' cannot be resumed: it has already published its weights, and further training would break its differential privacy guarantee. Submit a new run."
+                $"Run '{Id}' cannot be resumed: it has already published its weights. Further training would break its differential privacy guarantee. Submit a new run."
             )
             : Task.CompletedTask;
 

@@ -20,14 +20,14 @@ internal static class SlotReports
         var slots = report.Slots.Concat(report.UnavailableSlots).Concat(report.WorkSlots).ToList();
         if (slots.Count > MaxSlots)
             throw new InvalidInputException(
-                $"slots report of {report.Silo}: expected at most {MaxSlots} slots, got {slots.Count}."
+                $"Silo {report.Silo} reported {slots.Count} slots; expected at most {MaxSlots} slots."
             );
 
         foreach (var slot in slots)
         {
             if (!slot.Slot.StartsWith($"{report.Silo}/", StringComparison.Ordinal))
                 throw new InvalidInputException(
-                    $"slots report of {report.Silo}: expected slots named '{report.Silo}/device', got '{slot.Slot}'."
+                    $"Silo {report.Silo} reported the slot '{slot.Slot}', but its slot names must have the form '{report.Silo}/device'."
                 );
         }
     }

@@ -76,7 +76,7 @@ internal sealed class CodeNodeFactory(
             );
         if (launch.Memory > silo.MemoryBytes)
             throw new InvalidInputException(
-                $"memory: expected at most {ByteSize.Format(silo.MemoryBytes)} (Code:MaxMemoryBytes of silo {silo.Name}), got {ByteSize.Format(launch.Memory.Value)}. Use 'labels' to select a larger silo."
+                $"memory: expected at most {ByteSize.Format(silo.MemoryBytes)} (Code:MaxMemoryBytes of silo {silo.Name}), got {ByteSize.Format(launch.Memory.Value)}. To run on a silo with more memory, select that silo with the 'labels' setting."
             );
 
         return new CodeLimits(

@@ -129,7 +129,7 @@ public sealed class ModelComparer(
         // Where the version has no answers, that is what is to be told.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
-                $"{dataset.Id} has no rows with ground truth to compare on in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
+                $"{dataset.Id} has no rows with ground truth in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
             )
             : new ModelComparison
             {

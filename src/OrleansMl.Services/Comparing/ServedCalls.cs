@@ -30,7 +30,7 @@ public sealed class ServedCalls(
             .GetVersionAsync(model.Version, cancellationToken);
         if (version?.Golden is not { } golden)
             throw new InvalidInputException(
-                $"latency_p99_ms: {model} was not trained in this cluster, so it has no sample rows for measuring latency."
+                $"latency_p99_ms: {model} has no sample rows for measuring latency. Only models trained in this cluster have sample rows."
             );
         using var file = await artifacts.AcquireAsync(golden, cancellationToken);
         var sample = GoldenSample.Parse(await File.ReadAllBytesAsync(file.Path, cancellationToken));

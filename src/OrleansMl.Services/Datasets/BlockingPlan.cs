@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"The blocked rows cannot be removed from {newest!.Id}, because the dataset would then be empty. Delete {newest.Id} first."
+                $"The blocked rows cannot be removed from {newest!.Id}, because the dataset would then be empty. Delete dataset version {newest.Id} first."
             );
     }
 
@@ -209,7 +209,7 @@ internal sealed class BlockingPlan(
                 return $"Its rows are already in the dataset: {Id(later.Key)} imported them again.";
             if (sharesFile || overlap.IsRepetition)
                 throw new ConflictException(
-                    $"{version.Id} was not unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)} and would appear twice. Block {Id(later.Key)} first, or append only the missing rows."
+                    $"{version.Id} cannot be unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)}. After unblocking, those rows would appear twice. Block {Id(later.Key)} first, or append only the missing rows."
                 );
         }
         return null;
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} cannot be blocked or unblocked separately, because later versions contain the same {version.Source}."
+                $"{version.Id} cannot be blocked or unblocked separately, because later versions also contain its data ({version.Source})."
             );
     }
 

@@ -70,7 +70,7 @@ public sealed class VersionBlocking(
                 return Describe(dataset, plan);
         }
         throw new ConflictException(
-            $"All {MaxAttempts} attempts failed because versions were being added to dataset '{name}' at the same time. Repeat the command."
+            $"All {MaxAttempts} attempts failed because other requests kept adding versions to dataset '{name}'. Repeat the command."
         );
 
         async Task<DatasetSnapshot> GetAsync() =>

@@ -71,7 +71,7 @@ public sealed class FeatureViews(
         IReadOnlyList<string> keys = ask.Keys.Count > 0 ? ask.Keys : view.Keys;
         if (keys.Count != view.Keys.Count)
             throw new InvalidInputException(
-                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join specifies a different number of key columns: {string.Join(", ", keys)}."
+                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join has a different number of key columns. The join's key columns are: {string.Join(", ", keys)}."
             );
         foreach (var key in keys)
         {
@@ -382,7 +382,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. As the source, specify either the model itself or a view that reads a dataset or topic."
+                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Use the model itself as the source, or use a view that reads a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [

@@ -103,7 +103,7 @@ public sealed class TopicTables(
             return latest is not null
                 ? false
                 : throw new InvalidInputException(
-                    $"Topic '{topic}' has no events yet, so its columns cannot be inferred. Publish an event first, or specify a dataset with the same columns."
+                    $"Topic '{topic}' has no events yet, so its columns cannot be inferred. Publish an event first, or specify a dataset that has the columns the events will have."
                 );
         using var parsed = new ParsedEvents(read);
         var schema = latest is null
@@ -111,7 +111,7 @@ public sealed class TopicTables(
             : TopicSchema.Widen(latest, parsed.Rows, view);
         if (schema.All(column => column.Name != FeatureColumns.Published) && view.Known is null)
             throw new InvalidInputException(
-                $"{latest!.Id} has no column '{FeatureColumns.Published}', which tells the feature view when each row became available. Add this column to the dataset, or specify another timestamp column in available_at."
+                $"{latest!.Id} has no column '{FeatureColumns.Published}'. The feature view needs this column to know when each row became available. Add the column, or set 'available_at' to another timestamp column."
             );
         var widened = latest?.Schema.Except(schema).ToList() ?? [];
         var toText = widened.FindAll(was =>

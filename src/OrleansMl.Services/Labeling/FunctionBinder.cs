@@ -97,7 +97,7 @@ public sealed class FunctionBinder(
         return column.Kind is ColumnKind.Text
             ? column
             : throw new InvalidInputException(
-                $"Column '{name}' of {dataset.Id} holds {FeatureColumns.Describe(column.Kind)}; expected strings. Use a sql function, or import the column with --column {name}=text."
+                $"Column '{name}' of {dataset.Id} holds {FeatureColumns.Describe(column.Kind)}; expected strings. Use a labeling function of type 'sql', or import the column with --column {name}=text."
             );
     }
 
@@ -134,7 +134,7 @@ public sealed class FunctionBinder(
                 && !DatasetSchemas.Widens(match, key)
             )
                 throw new InvalidInputException(
-                    $"Column '{key.Name}' of {dataset.Id} holds {FeatureColumns.Describe(key.Kind)}, but '{match.Name}' of {table.Id} holds {FeatureColumns.Describe(match.Kind)}. Import both with the same type."
+                    $"Column '{key.Name}' of {dataset.Id} holds {FeatureColumns.Describe(key.Kind)}, but '{match.Name}' of {table.Id} holds {FeatureColumns.Describe(match.Kind)}. Import both columns with the same type."
                 );
         }
         if (lookup.Value is { } value)

@@ -156,7 +156,7 @@ public sealed class LabelWork(
         );
         if (!hasVotes && !human.Labels.AsSpan().ContainsAnyExcept(LabelClasses.None))
             throw new InvalidInputException(
-                $"No row of {resolved.Dataset.Id} has a vote from a labeling function or a manual label, so there is nothing to write. Add labeling functions, or label some rows in the console."
+                $"There are no labels to write: no row of {resolved.Dataset.Id} has been labeled, either manually or by a labeling function. Add labeling functions, or label some rows in the console."
             );
 
         if (!hasVotes)

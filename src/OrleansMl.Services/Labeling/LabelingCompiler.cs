@@ -87,7 +87,7 @@ public sealed class LabelingCompiler(
     {
         if (!labeling.Key.SequenceEqual(previous.Key))
             throw new ConflictException(
-                $"Labeling '{labeling.Name}' has manual labels that identify their rows by {string.Join(", ", previous.Key.Take(20))}, so its key cannot change. Keep the key columns, or save the labeling under a new name."
+                $"Labeling '{labeling.Name}' has manual labels that identify their rows by {string.Join(", ", previous.Key.Take(20))}, so the labeling's key columns cannot change. Keep the key columns, or save the labeling under a new name."
             );
         if (labels.Values.Except(labeling.Classes).FirstOrDefault() is { } removed)
             throw new ConflictException(
@@ -158,7 +158,7 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"use: '{reference}' refers to the labeling that you are saving. Specify a function of another labeling, or add the number of an earlier version, such as {user}:FUNCTION@1."
+                $"use: '{reference}' refers to the labeling that you are saving. Specify a function of another labeling. To reuse an earlier version of this labeling's function, add the version number, as in {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);

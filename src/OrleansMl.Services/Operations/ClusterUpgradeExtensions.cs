@@ -22,7 +22,7 @@ public static class ClusterUpgradeExtensions
         ArgumentNullException.ThrowIfNull(upgrade);
         if (!await upgrade.KnowsAsync(migration, cancellationToken))
             throw new ConflictException(
-                $"{what} can't be used yet: a cluster upgrade is in progress. The previous release lacks this feature. Once all silos are upgraded and healthy, run 'oml upgrade finish', then try again."
+                $"{what} can't be used yet: a cluster upgrade is in progress. Silos that still run the previous release do not support this feature. Once all silos are upgraded and healthy, run 'oml upgrade finish', then try again."
             );
     }
 }

@@ -133,7 +133,7 @@ public sealed class ScreeningWork(
             || (existing is not null && existing.Latest?.Origin?.ScreenedFrom is null)
         )
             throw new InvalidInputException(
-                $"save_as: the cleaned rows would replace the dataset '{name}', which contains other data. Choose another name."
+                $"save_as: saving the cleaned rows would replace the dataset '{name}', which contains other data. Choose another name."
             );
     }
 

@@ -18,7 +18,7 @@ internal sealed class PayloadCommits(IGrainFactory grains, IDatasetShardWriter? 
     public async Task WriteAsync(PayloadPart part, CancellationToken cancellationToken)
     {
         if (writer is null)
-            throw new InvalidInputException("This process cannot write dataset shards.");
+            throw new InvalidInputException("This process cannot write dataset files, because it has no dataset writer.");
         var written = await writer.WriteAsync(
             part.Table.Schema,
             part.Table.ToBatch(),

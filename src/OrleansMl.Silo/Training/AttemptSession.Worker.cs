@@ -149,7 +149,7 @@ internal sealed partial class AttemptSession
                         return;
                     default:
                         throw new WorkerProtocolException(
-                            $"The worker sent an unexpected message of type {message.GetType().Name}. Only silos may send this type."
+                            $"The worker sent an unexpected message of type {message.GetType().Name}. Messages of this type may only be sent from a silo to a worker."
                         );
                 }
             }

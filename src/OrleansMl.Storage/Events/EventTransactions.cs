@@ -25,7 +25,7 @@ internal sealed class EventTransactions(Database database)
             {
                 if (races == MaxRaces)
                     throw new ConflictException(
-                        "Publishing failed repeatedly because concurrent requests use the same event IDs with different keys. Events that have the same ID must have the same key.",
+                        "Publishing failed repeatedly because concurrent requests sent the same event ID with different partition keys. Always send an event ID with the same key.",
                         e
                     );
             }

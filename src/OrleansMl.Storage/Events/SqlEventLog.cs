@@ -110,7 +110,7 @@ internal sealed class SqlEventLog(
                 {
                     if (group.Topic == topic || group.Output == topic)
                         throw new ConflictException(
-                            $"Topic '{topic}' is used by consumer group '{group.Group}', which reads topic '{group.Topic}'. Delete that group first."
+                            $"Topic '{topic}' is used by consumer group '{group.Group}' as its input or output. First delete that group from topic '{group.Topic}'."
                         );
                 }
                 foreach (var table in TopicTables)

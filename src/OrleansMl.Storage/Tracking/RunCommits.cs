@@ -30,7 +30,7 @@ internal sealed class RunCommits(
         {
             if (_queuedRows >= options.MaxQueuedRows)
                 throw new OverloadedException(
-                    $"{_queuedRows} metrics, parameters and tags are waiting to be written to the database. The queue is full (Storage:Tracking:MaxQueuedRows). Try again."
+                    $"The database's write queue is full: {_queuedRows} metrics, parameters and tags are waiting (Storage:Tracking:MaxQueuedRows). Try again."
                 );
 
             _queue.Enqueue(write);

@@ -205,7 +205,7 @@ internal sealed partial class SqlTrackingStore
                     return 0;
                 if (experiment.IsDefault)
                     throw new InvalidInputException(
-                        "The default experiment cannot be deleted, because runs that name no experiment are created in it. Delete its runs instead."
+                        "The default experiment cannot be deleted, because it receives the runs that do not specify an experiment. Delete the experiment's runs instead."
                     );
 
                 var (deletedAt, affected) = isDeleted

@@ -31,7 +31,7 @@ public static class UpdateCodecs
         ArgumentNullException.ThrowIfNull(layout);
         if (layout.Elements > Array.MaxLength)
             throw new InvalidInputException(
-                $"update.encoding: top_k and random_mask support at most {Array.MaxLength} values, but the model has {layout.Elements}; use int8 or int4."
+                $"update.encoding: top_k and random_mask support at most {Array.MaxLength} values, but the model has {layout.Elements}. Use the encoding int8 or int4 instead."
             );
         return (int)Math.Min(layout.Elements, Math.Ceiling(share * layout.Elements));
     }

@@ -52,7 +52,7 @@ public sealed class UpdateFile : IDisposable
             _ => throw new ArgumentOutOfRangeException(
                 nameof(set),
                 set,
-                "The array set must be 0 (weight changes) or 1 (control variates)."
+                "The parameter 'set' must be 0 (weight changes) or 1 (control variates)."
             ),
         };
 

@@ -52,7 +52,7 @@ public static class WeightsDelta
             var bytes = CopyHeader(next, packed, after.Length);
             if (bytes != oldBytes || bytes % Word != 0)
                 throw new InvalidDataException(
-                    $"The new weights have {bytes} bytes of 32-bit floats, but the old ones have {oldBytes}; a delta requires equal sizes."
+                    $"A weights delta requires two 32-bit float arrays of equal size, but the new weights have {bytes} bytes and the old weights have {oldBytes} bytes."
                 );
             var (a, b) = (new byte[BlockBytes], new byte[BlockBytes]);
             for (; bytes > 0; bytes -= a.Length)
@@ -164,7 +164,7 @@ public static class WeightsDelta
         var hash = file.GetHash();
         if (!expected.SequenceEqual(hash))
             throw new InvalidDataException(
-                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, but the delta expects the SHA-256 {Convert.ToHexStringLower(expected)}. Request the full weights file instead of the delta."
+                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, but the delta (the file of weight changes) expects the SHA-256 {Convert.ToHexStringLower(expected)}. Request the full weights file instead of the delta."
             );
     }
 }

@@ -37,7 +37,7 @@ internal static class SafetensorsReader
         most = Math.Min(most, MaxHeaderBytes);
         if (bytes < 2 || bytes > most || bytes > fileBytes - 8)
             throw new InvalidDataException(
-                $"it declares a header of {bytes} bytes in a file of {fileBytes} bytes; the header must fit in the file and have 2 to {most} bytes."
+                $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must fit in the file and have 2 to {most} bytes."
             );
         return (int)bytes;
     }

@@ -31,7 +31,7 @@ public sealed class RingQuantizer
             throw new ArgumentOutOfRangeException(
                 nameof(range),
                 range,
-                $"the value range is too small or too large for {levels} quantization levels: expected a step size from 2^-60 to 2^60, got 2^{-ScaleBits}"
+                $"the value range is too small or too large for {levels} quantization levels. The levels would be 2^{-ScaleBits} apart; expected a step size from 2^-60 to 2^60"
             );
         _range = range;
         _scale = Math.ScaleB(1, ScaleBits);
@@ -78,7 +78,7 @@ public sealed class RingQuantizer
         var fits = LargestWeight(clients, noise);
         if (maxWeight > fits)
             throw new ArgumentException(
-                $"Secure aggregation's {RingBits}-bit integers can't hold the sum of {clients} updates ({Levels} quantization levels, weights up to {maxWeight}): "
+                $"Secure aggregation's {RingBits}-bit integers can't hold the sum of {clients} updates. Each update has {Levels} quantization levels and a weight of up to {maxWeight}. With these settings, "
                     + (
                         fits > 0
                             ? $"the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels. Alternatively, set ring_bits: 64."

@@ -32,7 +32,7 @@ public sealed partial class SecureClient
         var neighbours = Neighbours.Read(Earlier(SecureStep.Shares));
         if (devices.Length < neighbours.Threshold)
             throw new SecureFailedException(
-                $"Only {devices.Length} of this device's neighbours remain in {_group.Name}, but {neighbours.Threshold} are required; the update is not sent."
+                $"Only {devices.Length} of this device's neighbours remain in {_group.Name}, but {neighbours.Threshold} are required for secure aggregation. The device will therefore not send its update."
             );
         var ring = new byte[(values.Length + 1L) * (quantizer.RingBits / 8)];
         var masks = Masks(devices, neighbours);
@@ -43,7 +43,7 @@ public sealed partial class SecureClient
         var hash = SHA256.HashData(ring);
         if (_masked is not null && !_masked.AsSpan().SequenceEqual(hash))
             throw new SecureFailedException(
-                $"A different update was already masked for {_group.Name}, and masking a second one would reveal the difference between the two. Resend the original update."
+                $"A different update was already masked for {_group.Name}. Masking a second update would reveal the difference between the two updates. Resend the original update."
             );
         _masked = hash;
         _answers[(int)SecureStep.Update] = answer.ToArray();

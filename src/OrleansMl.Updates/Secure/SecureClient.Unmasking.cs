@@ -24,7 +24,7 @@ public sealed partial class SecureClient
             || survivors.Concat(gone).Any(device => Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} neighbours that sent updates and {gone.Length} that dropped out. At least {neighbours.Threshold} must have sent updates, and no neighbour may be in both groups."
+                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} neighbours that sent updates and {gone.Length} that dropped out. At least {neighbours.Threshold} neighbours must have sent updates. A neighbour that sent an update must not also be listed as dropped out."
             );
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = received.Rows("shares", known.Length, width).Span;
@@ -83,7 +83,7 @@ public sealed partial class SecureClient
                 right++;
         if (right < threshold)
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because too few devices confirmed who remains in {_group.Name}. Only {right} other devices signed the same list of participants, but {threshold} are required."
+                $"This device will not reveal its secret shares, because too few devices confirmed the list of participants in {_group.Name}. Only {right} other devices signed the same list of participants, but {threshold} are required."
             );
         return (
             [.. survivors.Where(device => device != _device)],
@@ -111,7 +111,7 @@ public sealed partial class SecureClient
             || Array.BinarySearch(neighbours.Devices, _device) >= 0
         )
             throw new SecureFailedException(
-                $"The server sent invalid secure aggregation settings for {_group.Name}: {count} neighbours and a threshold of {neighbours.Threshold}. A device needs at least {SecureGroup.Least - 1} neighbours, and a threshold between {least} and its number of neighbours."
+                $"The server sent invalid secure aggregation settings for {_group.Name}: {count} neighbours and a threshold of {neighbours.Threshold}. A device needs at least {SecureGroup.Least - 1} neighbours. The threshold must be between {least} and the number of neighbours."
             );
         if (!_group.Active)
             return;

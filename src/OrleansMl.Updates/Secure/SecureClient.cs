@@ -55,7 +55,7 @@ public sealed partial class SecureClient : IDisposable
         ArgumentNullException.ThrowIfNull(group);
         if (group.Active && identity?.ProofBytes != group.ProofBytes)
             throw new ArgumentException(
-                $"{group.Name} uses secure aggregation in the mode 'active'. This mode requires the device to prove its identity. Supply an identity whose proofs are {group.ProofBytes} bytes long.",
+                $"{group.Name} uses secure aggregation in the mode 'active'. This mode requires the device to prove its identity. Supply a device identity that produces identity proofs of {group.ProofBytes} bytes.",
                 nameof(identity)
             );
         _group = group;
@@ -142,7 +142,7 @@ public sealed partial class SecureClient : IDisposable
     {
         if (_answers[(int)step] is { } before && !answer.Span.SequenceEqual(before))
             throw new SecureFailedException(
-                $"The server sent two different responses for step {step} of {_group.Name}, so this device is aborting secure aggregation."
+                $"The server sent two different responses for step {step} of {_group.Name}. The responses must be identical, so this device is aborting secure aggregation."
             );
         return SecurePacket.Read(answer);
     }

@@ -111,7 +111,7 @@ public sealed partial class SecureServer
                 return secret;
         }
         throw new SecureFailedException(
-            $"{_group.Name}: the sum of the updates cannot be unmasked, because some of the {count} neighbours of device {device} sent invalid secret shares."
+            $"{_group.Name}: the sum of the updates cannot be unmasked in secure aggregation. Some of the {count} neighbours of device {device} sent invalid secret shares."
         );
     }
 

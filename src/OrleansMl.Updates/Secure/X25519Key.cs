@@ -27,7 +27,7 @@ internal sealed class X25519Key(Key key) : IAgreementKey
         using var secret =
             KeyAgreementAlgorithm.X25519.Agree(key, other!, Exportable)
             ?? throw new InvalidDataException(
-                "A public key is unsafe: it has low order, so the shared secret would be predictable."
+                "A public key is unsafe because it is an elliptic-curve point of low order. A shared secret derived from this key would be predictable."
             );
         return secret.Export(SharedSecretBlobFormat.RawSharedSecret);
     }

@@ -212,7 +212,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         Assert.Contains("with an empty 'at'; 'rain' supplied by the rows", mixed.Error);
 
         Assert.Contains(
-            "has no key column 'city', which the model needs",
+            "has no key column 'city'. The model uses this key",
             (await PredictAsync(model, "km,at\n2,2024-07-19\n")).Ended(2).Error
         );
         using var body = new StringContent(

@@ -210,7 +210,7 @@ public sealed class CsvImportTests : IDisposable
                 }
             );
         Assert.Equal(
-            "t.csv: cannot set the kind of column 'q', which was not found. Available columns: 'a'.",
+            "t.csv: a type was specified for column 'q', which was not found. Available columns: 'a'.",
             await RefusalAsync("q", ColumnKind.Text)
         );
         Assert.Contains("got Image", await RefusalAsync("a", ColumnKind.Image));

@@ -198,7 +198,7 @@ public sealed class IdxImportTests : IDisposable
     public async Task Images_and_labels_that_do_not_match_in_number_are_refused()
     {
         Assert.Equal(
-            "labels: expected 25 labels for the images of images, got 24.",
+            "labels: expected 25 labels, one for each image in images, got 24.",
             await RefusalOfIdxAsync(("images", Idx.Images(25)), ("labels", Idx.Labels(24)))
         );
     }
@@ -246,7 +246,7 @@ public sealed class IdxImportTests : IDisposable
     public async Task Pairs_of_different_image_sizes_are_refused()
     {
         Assert.Contains(
-            "t10k-images: expected images of 4x3 as in train-images, got 4x4",
+            "t10k-images: expected images of size 4x3 to match train-images, got 4x4",
             await RefusalOfIdxAsync(
                 ("train-images", Idx.Images(2)),
                 ("train-labels", Idx.Labels(2)),

@@ -68,6 +68,6 @@ public sealed class OnnxEngineServicesTests
             services.GetRequiredService<IInferenceEngine>()
         );
 
-        Assert.Contains("build with -p:Accelerator=cuda or set it to cpu", error.Message);
+        Assert.Contains("Build with -p:Accelerator=cuda, or set ExecutionProvider to cpu", error.Message);
     }
 }

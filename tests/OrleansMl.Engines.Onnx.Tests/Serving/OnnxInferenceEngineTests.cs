@@ -261,7 +261,7 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
             {
                 Outputs = [signature.Outputs[0] with { Name = "z" }],
             },
-            "the signature declares the output 'z', which the model does not have; it has 'y'"
+            "the signature declares the output 'z', which the model does not have. The model has 'y'"
         );
         Refused(
             signature with

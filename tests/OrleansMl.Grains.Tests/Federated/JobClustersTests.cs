@@ -165,7 +165,7 @@ public sealed class JobClustersTests
         var failed = await world.DriveAsync(WaitForFailureAsync(world));
 
         Assert.Contains("would be 16 bytes, but gateways accept at most 12", failed.Error);
-        Assert.Contains("fewer model.clusters", failed.Error);
+        Assert.Contains("fewer models ('model.clusters')", failed.Error);
     }
 
     [Fact]

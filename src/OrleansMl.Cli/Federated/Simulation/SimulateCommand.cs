@@ -22,7 +22,7 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file that determines the simulated devices' credentials. The file is created if it does not exist. Reuse the file to simulate the same devices. Default: new devices each time."
+            "A file with the secret from which the simulated devices' credentials are derived. The file is created if it does not exist. To simulate the same devices again, pass the same file. By default, each run simulates new devices."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",

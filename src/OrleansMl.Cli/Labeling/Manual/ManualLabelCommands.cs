@@ -25,7 +25,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var order = command.Option(
             "--order",
-            "How rows are chosen. The order 'test' draws random rows from the test split. The order 'overlap' lists rows that other people have already labeled, so that agreement can be measured.",
+            "How rows are chosen. With '--order test', rows are drawn at random from the test split. The order 'overlap' lists rows that other people have already labeled, so that you can measure how often labelers agree.",
             otherwise: "active"
         );
         order.AcceptOnlyFromAmong([
@@ -54,7 +54,7 @@ internal static class ManualLabelCommands
         var name = Name(command);
         var row = command.Argument<string>(
             "ROW",
-            "The ID of the row to label. If a single key column identifies the rows, you can pass the row's key instead."
+            "The ID of the row to label. If the labeling has a single key column, you can pass the row's value in that column instead of the row ID."
         );
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
@@ -67,7 +67,7 @@ internal static class ManualLabelCommands
         );
         var remove = command.Option<bool>(
             "--remove",
-            "Remove your label from the row, or undo --skip. Combine --remove with --decide to remove the final label that a reviewer chose."
+            "Remove your label from the row, or undo --skip. To remove a reviewer's final label instead, also pass --decide."
         );
 
         return command.Runs(async session =>
@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "The number of the batch to check for wrong labels. Labeled rows are checked in batches of about 20,000.",
+            "Which batch of labeled rows to check for wrong labels, starting at 1. Labeled rows are checked in batches of about 20,000.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);

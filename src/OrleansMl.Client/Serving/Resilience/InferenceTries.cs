@@ -80,7 +80,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{call} timed out after {call.Timeout.TotalSeconds:0.###} s and {Retries.Count(call.Tries)}: {call.LastFailure}.",
+                $"{call} timed out after {call.Timeout.TotalSeconds:0.###} s ({Retries.Count(call.Tries)}). Last error: {call.LastFailure}.",
                 innerException: e
             );
         }
@@ -90,7 +90,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Unavailable,
-                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}. All endpoints are being skipped after recent failures.",
+                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}. The client is skipping all endpoints after recent failures on each of them.",
                 innerException: e
             )
             {

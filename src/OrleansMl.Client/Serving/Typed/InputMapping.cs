@@ -42,7 +42,7 @@ internal sealed class InputMapping<TRow>
         }
         if (model.Inputs.FirstOrDefault(input => !taken.Contains(input.Name)) is { } missing)
             throw new InvalidInputException(
-                $"{typeof(TRow).Name} has no property for the input {ModelText.Of(missing)} of {name}."
+                $"The type {typeof(TRow).Name} has no property for the input {ModelText.Of(missing)} of {name}."
             );
         _columns = [.. columns];
     }
@@ -56,7 +56,7 @@ internal sealed class InputMapping<TRow>
             var most = input.Shape.Count == 0 ? 1 : input.Shape[0];
             if (most >= 0 && rows.Count != most)
                 throw new InvalidInputException(
-                    $"'{_model.Model}@{_model.Version}' requires exactly {most} rows per request for the input {ModelText.Of(input)}, but the request has {rows.Count}."
+                    $"'{_model.Model}@{_model.Version}' requires exactly {most} rows per request, but the request has {rows.Count}. The row count is fixed by the input {ModelText.Of(input)}."
                 );
         }
         return [.. _columns.Select(column => column.Make(rows))];

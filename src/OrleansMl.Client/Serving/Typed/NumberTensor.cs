@@ -25,7 +25,7 @@ internal static class NumberTensor
             float => From(MemoryMarshal.Cast<T, float>(values), tensor),
             double => From(MemoryMarshal.Cast<T, double>(values), tensor),
             _ => throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} does not accept {typeof(T).Name}: expected numbers, booleans or strings."
+                $"The tensor {ModelText.Of(tensor)} does not accept {typeof(T).Name}: expected numbers, booleans or strings."
             ),
         };
 

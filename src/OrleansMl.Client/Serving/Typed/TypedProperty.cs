@@ -71,12 +71,12 @@ internal sealed record TypedProperty(
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(
-                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}'. The model {verb} {ModelText.Of(tensors)}. Map the property with [Tensor(\"…\")] or exclude it with [Tensor(Ignore = true)]."
+                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}'. The model {verb} {ModelText.Of(tensors)}. Set the property's tensor name with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
             );
         return tensor.Datatype == Datatype
             ? tensor
             : throw new InvalidInputException(
-                $"{Place} is {Property.PropertyType.Name} ({Datatype}), expected {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"} for the {kind} {ModelText.Of(tensor)} of {name}."
+                $"{Place} is {Property.PropertyType.Name} ({Datatype}), expected {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"}. The property maps to the {kind} {ModelText.Of(tensor)} of {name}."
             );
     }
 

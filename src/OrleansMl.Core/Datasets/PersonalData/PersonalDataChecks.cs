@@ -49,7 +49,7 @@ public static class PersonalDataChecks
             var action = remembered?.GetValueOrDefault(name);
             if (PersonalDataPlan.Protects(action) && ActionOf(commit.PersonalData, name) is null)
                 throw new InvalidInputException(
-                    $"Dataset '{dataset}' is set to {PersonalDataPlan.Verb(action!.Value)} column '{name}', but the new rows contain the column's unprotected values. Import the rows instead: an import protects the column automatically."
+                    $"Dataset '{dataset}' is set to {PersonalDataPlan.Verb(action!.Value)} column '{name}', but the new rows contain the column's unprotected values. Add the rows through an import, which protects the column automatically."
                 );
         }
     }
@@ -65,7 +65,7 @@ public static class PersonalDataChecks
             var (first, second) = (FormOf(versions[0], name), FormOf(other, name));
             if (first != second)
                 throw new ConflictException(
-                    $"Cannot combine the rows of {versions[0].Id} and {other.Id}: column '{name}' has {first} values in one and {second} values in the other. Import the rows again."
+                    $"Cannot combine the rows of {versions[0].Id} and {other.Id}: column '{name}' has {first} values in the first version, but {second} values in the second version. Import the rows again."
                 );
         }
     }

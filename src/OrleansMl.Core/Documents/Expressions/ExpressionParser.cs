@@ -160,7 +160,7 @@ internal sealed class ExpressionParser
             ? part
             : throw new ExpressionException(
                 part.At,
-                $"expected {_language.Values}, got a condition."
+                $"expected {_language.Values}, got a condition (a true-or-false expression)."
             );
 
     private Expression Node(

@@ -111,7 +111,7 @@ public sealed class DeviceTokens(ClusterKeyRing keys, TimeProvider time)
         var bytes = new byte[EnrolmentBytes + labels.Length + MacBytes];
         if (bytes.Length > MaxEnrolmentBytes)
             throw new ArgumentException(
-                $"The device labels take {labels.Length} bytes, but an enrolment token has space for only {MaxEnrolmentBytes - EnrolmentBytes - MacBytes} bytes of labels.",
+                $"The device labels take {labels.Length} bytes, but an enrolment token can hold only {MaxEnrolmentBytes - EnrolmentBytes - MacBytes} bytes of labels.",
                 nameof(claims)
             );
         bytes[0] = EnrolmentKind;

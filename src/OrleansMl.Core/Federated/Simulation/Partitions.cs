@@ -72,7 +72,7 @@ public static class Partitions
             throw new ArgumentOutOfRangeException(
                 nameof(concentration),
                 concentration,
-                "The concentration must be a number above 0."
+                "The Dirichlet concentration parameter must be a number above 0."
             );
         var keys = classes.ToArray();
         Stack<int>[] left =

@@ -44,7 +44,7 @@ public static class LabelEdits
         using var reader = new BinaryReader(new MemoryStream(encoded), Encoding.UTF8);
         if (reader.ReadByte() is var format and not Format)
             throw new InvalidDataException(
-                $"Expected manual labels in format {Format}, got format {format}. Upgrade this silo."
+                $"Expected manual labels in format {Format}, got format {format}. Upgrade this silo so that it can read the labels."
             );
 
         var texts = new string[reader.Read7BitEncodedInt()];

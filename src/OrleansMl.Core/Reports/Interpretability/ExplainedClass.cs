@@ -16,7 +16,7 @@ internal static class ExplainedClass
     {
         if (classes.Count == 0)
             throw new InvalidInputException(
-                $"explained_class: the model predicts a number, so it has no class '{name}'. Remove this key."
+                $"explained_class: the model predicts a number, so it has no class '{name}'. Remove 'explained_class'."
             );
         return classes.ToList().IndexOf(name) is >= 0 and var index
             ? index

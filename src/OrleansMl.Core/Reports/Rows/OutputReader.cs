@@ -165,7 +165,7 @@ internal sealed class OutputReader
         return floats.Find(output => WidthOf(output) == 1) is { } number
             ? (null, number.Name, [])
             : throw new InvalidInputException(
-                "The model returns neither a class nor one number per row. If it returns one score per class, import it with the names of its classes: oml model import MODEL FILE --labels A,B,…"
+                "The model returns neither a class nor one number per row. If the model returns one score per class, import the model again with its class names: oml model import MODEL FILE --labels A,B,…"
             );
 
         static long WidthOf(TensorSignature output) =>

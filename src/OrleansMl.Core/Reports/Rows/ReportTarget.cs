@@ -66,7 +66,7 @@ internal sealed record ReportTarget(
 
         if (label is null)
             throw new InvalidInputException(
-                $"label: {dataset.Id} has no column with the same name as an output of {version.Id}. Specify the ground truth column with --label COLUMN."
+                $"label: {dataset.Id} has no column whose name matches an output of model {version.Id}. Specify the ground truth column with --label COLUMN."
             );
 
         var column = RequireColumn(dataset, "label", label);

@@ -20,7 +20,7 @@ public static class ClusterShares
             if (Changes(update, cluster, update.Layout.Elements / clusters))
                 chosen = chosen is { } other
                     ? throw new InvalidDataException(
-                        $"The update changes the weights of both model {other} and model {cluster}. An update may change only one of the job's models, and must contain zeros for the others."
+                        $"The update changes the weights of both model {other} and model {cluster}. An update may change only one of the job's models; the weight changes for all other models must be zero."
                     )
                     : cluster;
         return chosen;

@@ -16,7 +16,7 @@ public static class ExactScalar
             : throw new ArgumentOutOfRangeException(
                 nameof(value),
                 value,
-                "Only finite numbers below 2^46 can be summed."
+                "A value in a fixed-point sum must be finite and have a magnitude below 2^46."
             );
 
     /// <summary>The nearest number to a sum.</summary>

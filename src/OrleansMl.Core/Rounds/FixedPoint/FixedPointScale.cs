@@ -38,7 +38,7 @@ public static class FixedPointScale
         );
         if (bits < LeastBits)
             throw new ArgumentException(
-                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. Reduce the number of updates or the maximum examples per update. The sum has {updates} updates, with coefficients up to {maxCoefficient} and values up to {maxValue}.",
+                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. Reduce the number of updates or the maximum examples per update. Number of updates: {updates}; largest coefficient: {maxCoefficient}; largest value: {maxValue}.",
                 nameof(maxCoefficient)
             );
         // Finer than this nothing is gained, and 2^bits stays a usual number.

@@ -165,7 +165,7 @@ public static class ImportedColumns
         ];
         if (FindOrderObstacle(columns, width, table) is { } obstacle)
             throw new InvalidInputException(
-                $"The model's input '{input.Name}' has no matching column. The input takes {width} {(width == 1 ? "value" : "values")} per row, but {obstacle}. Import the model with the names of its columns, in training order: oml model import MODEL FILE --columns A,B,…"
+                $"The model's input '{input.Name}' has no matching column. The input takes {width} {(width == 1 ? "value" : "values")} per row, but {obstacle}. Import the model again, listing its input columns in the order used for training: oml model import MODEL FILE --columns A,B,…"
             );
 
         return (

@@ -75,7 +75,7 @@ public static class PackedInputs
                 return tensor;
             if (wanted.Except(given).FirstOrDefault() is { } missing)
                 throw new InvalidInputException(
-                    $"Input '{tensor.Name}' needs the column '{missing}', but the request supplied only the columns {string.Join(", ", given)}."
+                    $"The model's input '{tensor.Name}' needs the column '{missing}', but the request supplied only the columns {string.Join(", ", given)}."
                 );
 
             var columns = Unpack(version with { Inputs = packedFor }, tensor);

@@ -78,19 +78,19 @@ public static class FeedbackRules
             );
         if (policy.Outcome == OutcomeKind.Binary && value is not (0 or 1))
             throw new InvalidInputException(
-                $"{place}.value: expected 0 or 1, because the model's outcomes are binary, got {value}. To report other numbers, set the serving policy's traffic.outcome to 'number'."
+                $"{place}.value: expected 0 or 1, got {value}. This model's outcomes are configured as binary. To report other numbers, set the serving policy's traffic.outcome to 'number'."
             );
         CheckText(outcome.Id, MaxIdLength, $"{place}.id");
         if (outcome.Prediction is { IsNone: false } prediction)
         {
             if (outcome.Version is { } other && other != prediction.Version)
                 throw new InvalidInputException(
-                    $"{place}: prediction {prediction} was not made by version {other}."
+                    $"{place}: the outcome names version {other}, but prediction {prediction} was not made by version {other}."
                 );
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)
                 throw new InvalidInputException(
-                    $"{place}.prediction: {prediction} was not issued by this model: the ID contains an unknown experiment number or a future timestamp. Send the ID exactly as the X-Prediction-Id header returned it."
+                    $"{place}.prediction: {prediction} is not a prediction ID from this model. The ID contains an unknown experiment number or a future timestamp. Send the ID exactly as the X-Prediction-Id header returned it."
                 );
             return new FeedbackEntry(
                 outcome.Id ?? prediction.ToString(),
@@ -102,7 +102,7 @@ public static class FeedbackRules
         }
         if (outcome is not { Version: { } version, Id: { } id })
             throw new InvalidInputException(
-                $"{place}: expected a prediction ID, or both a model version and a unique ID for this outcome."
+                $"{place}: expected a prediction ID. For an outcome without a prediction ID, specify the model version and a unique outcome ID."
             );
         return version >= 1
             ? new FeedbackEntry(id, version, experiment, value, now)

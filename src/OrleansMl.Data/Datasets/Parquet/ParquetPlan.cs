@@ -78,7 +78,7 @@ internal sealed class ParquetPlan
                 return Fit(column, s.Kind) is { } fits && fits.Column.Shape.SequenceEqual(s.Shape)
                     ? fits
                     : throw new InvalidInputException(
-                        $"{file.Name}: column '{s.Name}' must be {DatasetSchemas.Describe(s)} as in {_request.Files[0].Name}, got {DatasetSchemas.Describe(column.Column)}."
+                        $"{file.Name}: column '{s.Name}' must be {DatasetSchemas.Describe(s)} to match {_request.Files[0].Name}, got {DatasetSchemas.Describe(column.Column)}."
                     );
             }),
         ];
@@ -190,7 +190,7 @@ internal sealed class ParquetPlan
         foreach (var name in _request.ColumnKinds.Keys)
             if (!_columns.ContainsKey(name))
                 throw new InvalidInputException(
-                    $"{_request.Files[0].Name}: cannot set the kind of column '{name}', which was not found. Available columns: {string.Join(", ", Schema.Select(c => $"'{c.Name}'"))}."
+                    $"{_request.Files[0].Name}: a type was specified for column '{name}', which was not found. Available columns: {string.Join(", ", Schema.Select(c => $"'{c.Name}'"))}."
                 );
         if (Schema.Count == 0 && _leftOut.Count > 0)
             throw new InvalidInputException(

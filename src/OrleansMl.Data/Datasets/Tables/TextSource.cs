@@ -125,7 +125,7 @@ internal sealed class TextSource : IRowSource
             _file = null;
         }
         if (!_table.IsWhole && _cells.Any(c => c.IsOfNumbers))
-            throw new ReadAgainException("A column inferred as text turned out to be numeric.");
+            throw new ReadAgainException("A column was first detected as text, but its values turned out to be numeric.");
     }
 
     public void Dispose() => _file?.Dispose();
@@ -226,7 +226,7 @@ internal sealed class TextSource : IRowSource
         {
             if (!_table.Names.Contains(name))
                 throw new InvalidInputException(
-                    $"{_request.Files[0].Name}: cannot set the kind of column '{name}', which was not found. Available columns: {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
+                    $"{_request.Files[0].Name}: a type was specified for column '{name}', which was not found. Available columns: {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
                 );
             if (kind is ColumnKind.Image or ColumnKind.Vector)
                 throw new InvalidInputException(

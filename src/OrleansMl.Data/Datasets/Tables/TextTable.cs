@@ -139,7 +139,7 @@ internal sealed class TextTable
                     places.TryGetValue(name, out var place) ? place
                     : IsUnnamed(c) ? -1
                     : throw new InvalidInputException(
-                        $"{_files[file].Name}: column '{name}' is missing, but {_files[0].Name} has it. All files must have the same columns."
+                        $"{_files[file].Name}: column '{name}' is missing, but is present in {_files[0].Name}. All files must have the same columns."
                     )
             ),
         ];

@@ -12,7 +12,7 @@ internal static class AttackAnalysis
         var output = context.Plan.Heads.Select(head => head.Name).ToList().IndexOf(request.Output);
         if (output < 0)
             throw new InvalidInputException(
-                $"The network has no output '{request.Output}' to attack."
+                $"Cannot run the adversarial attack: the network has no output '{request.Output}'."
             );
 
         // The request has the targets, so the rows need not have the label columns of any head.

@@ -196,7 +196,7 @@ internal static class ArtifactEndpoints
         var path = RequestedPath(call.Context);
         return await new ArtifactLocator(call).FindAsync(path)
             ?? throw new NotFoundException(
-                $"'{path}' is not inside the artifacts of a run or model. Expected EXPERIMENT_ID/RUN_ID/artifacts/PATH for a run that exists."
+                $"'{path}' is not inside the artifacts of an existing run or model. Expected a path of the form EXPERIMENT_ID/RUN_ID/artifacts/PATH."
             );
     }
 

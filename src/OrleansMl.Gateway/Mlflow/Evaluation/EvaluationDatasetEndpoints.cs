@@ -159,7 +159,7 @@ internal static class EvaluationDatasetEndpoints
         var records = call.Fields.Json<JsonArray>("records");
         if (records.Count > MaxRecordsPerRequest)
             throw new InvalidInputException(
-                $"A request can have at most {MaxRecordsPerRequest} records, got {records.Count}. Merge them in several calls."
+                $"A request can have at most {MaxRecordsPerRequest} records, got {records.Count}. Send the records in several requests."
             );
 
         var inserted = await Store(call)

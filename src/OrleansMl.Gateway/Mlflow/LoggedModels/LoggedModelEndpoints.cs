@@ -221,7 +221,7 @@ internal static class LoggedModelEndpoints
         {
             if (merged[key] != value)
                 throw new InvalidInputException(
-                    $"Changing param values is not allowed: '{key}' of logged model '{model.Id}' is '{value}', got '{merged[key]}'. Use a tag for a value that changes."
+                    $"Changing param values is not allowed: '{key}' of logged model '{model.Id}' is already '{value}' and cannot be set to '{merged[key]}'. Use a tag for a value that changes."
                 );
         }
         return model with { Parameters = merged };

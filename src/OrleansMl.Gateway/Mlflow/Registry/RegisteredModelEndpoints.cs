@@ -107,7 +107,7 @@ internal static class RegisteredModelEndpoints
             );
         }
         throw new InvalidInputException(
-            $"Too many models have a name like '{name}'. Choose a name with other letters or digits from a to z and 0 to 9."
+            $"Too many models have a name like '{name}'. Choose a name that differs in at least one letter (a to z) or digit."
         );
     }
 
@@ -136,12 +136,12 @@ internal static class RegisteredModelEndpoints
         );
         if (call.Scope.ProjectOf(name) != project)
             throw new InvalidInputException(
-                $"The model belongs to project '{project}', but the name '{name}' belongs to project '{call.Scope.ProjectOf(name)}'. Models cannot move between projects; copy its versions instead."
+                $"The model belongs to project '{project}', but the name '{name}' belongs to project '{call.Scope.ProjectOf(name)}'. Models cannot move between projects. Copy the model's versions to the other project instead."
             );
         // Services outside the cluster load models by name, and an unreviewed model could take a name that became free.
         if (fullName != model.Record.Name && model.State.Review.IsRequired)
             throw new ConflictException(
-                $"{model.Id} requires approval, so it cannot be renamed: another model could then take its name. Ask an administrator to stop requiring approval first."
+                $"{model.Id} requires approval, so it cannot be renamed. Renaming would let a different model take the current name. Ask an administrator to stop requiring approval first."
             );
         if (fullName != model.Record.Name)
             await RequireUnusedAsync(call, name);

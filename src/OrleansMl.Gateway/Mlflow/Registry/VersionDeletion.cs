@@ -58,7 +58,7 @@ internal static class VersionDeletion
             .FirstOrDefault(each => version is null || each == version);
         if (used > 0)
             throw new ConflictException(
-                $"The traffic policy of '{model}' sends requests to version {used}, so it cannot be deleted. Change the policy first: see 'oml model traffic {model}'."
+                $"The traffic policy of '{model}' sends requests to version {used}, so that version cannot be deleted. Change the policy first: see 'oml model traffic {model}'."
             );
     }
 }

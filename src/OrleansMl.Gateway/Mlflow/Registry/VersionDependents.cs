@@ -42,7 +42,7 @@ internal sealed class VersionDependents(MlflowCall call, ModelSnapshot model, in
         var users = _found.Distinct().ToList();
         if (users.Count > 0)
             throw new ConflictException(
-                $"{model.Name}{(version is null ? "" : $"@{version}")} cannot be deleted because it is used by {string.Join(", ", users.Take(MaxListed))}{(users.Count > MaxListed ? $" and {users.Count - MaxListed} more" : "")}. Change {(users.Count == 1 ? "it" : "them")} to use another {(version is null ? "model" : "version")} first."
+                $"{model.Name}{(version is null ? "" : $"@{version}")} cannot be deleted because it is used by {string.Join(", ", users.Take(MaxListed))}{(users.Count > MaxListed ? $" and {users.Count - MaxListed} more" : "")}. Change {(users.Count == 1 ? "that resource" : "those resources")} to use another {(version is null ? "model" : "version")} first."
             );
     }
 

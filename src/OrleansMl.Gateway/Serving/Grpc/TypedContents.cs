@@ -119,7 +119,7 @@ internal static class TypedContents
                 break;
             default:
                 throw new InvalidInputException(
-                    $"output '{tensor.Name}': {tensor.Datatype} cannot be returned as typed contents. To get raw bytes instead, remove binary_data_output=false from the request."
+                    $"output '{tensor.Name}': {tensor.Datatype} cannot be returned as typed contents (the gRPC 'contents' field). To get raw bytes instead, remove binary_data_output=false from the request."
                 );
         }
         return contents;

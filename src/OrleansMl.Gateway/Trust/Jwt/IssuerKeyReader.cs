@@ -50,7 +50,7 @@ internal sealed class IssuerKeyReader : IDisposable
         var named = Text(document.RootElement, "issuer");
         if (named != issuer.IssuerName)
             throw new InvalidDataException(
-                $"{discovery} specifies the issuer '{named}', expected '{issuer.IssuerName}'."
+                $"The discovery document {discovery} specifies the issuer '{named}', but the configured issuer is '{issuer.IssuerName}'."
             );
         var address = Text(document.RootElement, "jwks_uri");
         if (!JwtIssuerOptions.IsTrusted(address))
@@ -59,7 +59,7 @@ internal sealed class IssuerKeyReader : IDisposable
             );
         if (!IsLoopback(issuer.Authority) && IsLoopback(address))
             throw new InvalidDataException(
-                $"{discovery}: jwks_uri: expected a non-loopback address because the issuer is remote, got '{address}'."
+                $"{discovery}: jwks_uri: '{address}' is a loopback address, which is not allowed for a remote identity provider."
             );
         return await _http.GetStringAsync(address, cancellationToken);
     }

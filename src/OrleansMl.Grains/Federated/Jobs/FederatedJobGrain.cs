@@ -360,7 +360,7 @@ internal sealed partial class FederatedJobGrain
         {
             if (!ResourceName.IsValid(StartTraining.Run(Job)))
                 throw new InvalidInputException(
-                    $"federated job '{Job}': the name is too long to be used in '{StartTraining.Run(Job)}', the ID of the job's initial training run. Choose a shorter name."
+                    $"federated job '{Job}': the name is too long. The job's initial training run would get the ID '{StartTraining.Run(Job)}', which exceeds the length limit. Choose a shorter name."
                 );
             return;
         }

@@ -188,7 +188,7 @@ internal sealed partial class ModelServingGrain(
         var problems = SequencePolicyChecks.Problems(sequences, version.Signature).ToList();
         if (problems.Count > 0)
             throw new InvalidInputException(
-                $"Model version {served} is incompatible with the sequences section: {string.Join(' ', problems)}"
+                $"Model version {served} is incompatible with the 'sequences' section of the serving policy: {string.Join(' ', problems)}"
             );
 
         // Building the initial state validates its values.

@@ -57,7 +57,7 @@ internal static class SequenceRules
         if (policy.ImplicitStart && parameters.SequenceStep <= 1)
             return new(SequenceMove.Begin);
         throw new InvalidInputException(
-            $"{Name(state, request)} is not running: {DescribeInactive(state, policy, isRetained)} Start it with sequence_start."
+            $"{Name(state, request)} is not running: {DescribeInactive(state, policy, isRetained)} To start the sequence, send a request with the parameter 'sequence_start'."
         );
     }
 
@@ -237,7 +237,7 @@ internal static class SequenceRules
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"The request was not applied: the sequence's resulting state is not a valid input for the next step. {error.Message}",
+                $"The request was not applied, because it would leave the sequence in a state that is not a valid input for the next step. {error.Message}",
                 error
             );
         }
@@ -256,7 +256,7 @@ internal static class SequenceRules
             var bytes = Bytes(response.Outputs);
             if (bytes > policy.MaxAnswerBytes)
                 throw new InvalidInputException(
-                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs, or omit both 'id' and 'sequence_step' so that the response is not stored."
+                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs. Alternatively, omit both 'id' and 'sequence_step': responses to such requests are not stored."
                 );
             answers.Add(
                 new AppliedStep

@@ -140,7 +140,7 @@ internal sealed partial class ModelTrafficGrain(
         );
         if (watch?.Quality is null && outcomes.Any(outcome => outcome.Value is null))
             throw new ConflictException(
-                $"Cannot record ground truth ('label' or 'actual'): the serving policy of model '{Model}' has no watch.quality section. Add that section first, or set the field 'value' in each outcome instead."
+                $"Cannot record ground truth ('label' or 'actual'): the serving policy of model '{Model}' has no watch.quality section. Add the watch.quality section first. Alternatively, report each outcome as a number in the field 'value'."
             );
 
         var quality = await join.JoinAsync(Model, watch, groundTruth, cancellationToken);
@@ -193,7 +193,7 @@ internal sealed partial class ModelTrafficGrain(
             .ToList();
         if (known.Count == 0)
             throw new NotFoundException(
-                $"Experiment {state.Experiment} of model '{Model}' has no requests or outcomes for any version yet."
+                $"Experiment {state.Experiment} of model '{Model}' has no requests or outcomes yet."
             );
 
         var first = baseline ?? state.Canary?.Stable ?? known[0];

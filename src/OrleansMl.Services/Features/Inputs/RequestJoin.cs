@@ -40,7 +40,7 @@ internal sealed class RequestJoin(
             .. origin.Keys.Select(key =>
                 Texts(key)
                 ?? throw new InvalidInputException(
-                    $"Key '{key}' is missing. Feature view {origin.View} needs this key to look up features. Send the key or the feature values."
+                    $"Key '{key}' is missing. Feature view {origin.View} needs this key to look up features. Include either the key or the feature values in the request."
                 )
             ),
         ];

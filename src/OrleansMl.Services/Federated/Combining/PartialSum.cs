@@ -111,7 +111,7 @@ public sealed class PartialSum : IDisposable
         ArgumentNullException.ThrowIfNull(sums);
         if (sums.Count is not (1 or 2) || sums.Any(s => s.Elements != sums[0].Elements))
             throw new ArgumentException(
-                $"Expected one sum, or two sums of the same length; got the lengths {string.Join(" and ", sums.Select(static s => s.Elements))}.",
+                $"Expected one or two arrays of summed updates, all of the same length; got the lengths {string.Join(" and ", sums.Select(static s => s.Elements))}.",
                 nameof(sums)
             );
     }

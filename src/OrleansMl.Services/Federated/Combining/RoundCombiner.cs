@@ -86,7 +86,7 @@ public static class RoundCombiner
         foreach (var sum in input.Sums)
             if (sum.Elements != elements || sum.Sets != strategy.Sums)
                 throw new ArgumentException(
-                    $"The summed device updates have the wrong size: {strategy.Name} expects {strategy.Sums} arrays of {elements} elements, got {sum.Sets} arrays of {sum.Elements} elements.",
+                    $"The summed device updates have the wrong size. The strategy {strategy.Name} expects {strategy.Sums} arrays of {elements} elements, got {sum.Sets} arrays of {sum.Elements} elements.",
                     nameof(input)
                 );
     }

@@ -100,7 +100,7 @@ internal sealed class RoundEvaluation(
     {
         if (evaluator is null)
             throw new InvalidInputException(
-                "evaluation.dataset: this cluster does not support server-side evaluation. Remove this key, or evaluate on devices with devices_every."
+                "evaluation.dataset: this cluster does not support server-side evaluation. Remove 'evaluation.dataset'. To evaluate on devices instead, set 'devices_every'."
             );
         var id =
             central.Dataset

@@ -54,11 +54,11 @@ internal sealed class ModelPreparation(
         var plan = await starts.FindPlanAsync(version, cancellationToken);
         if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
             throw new InvalidInputException(
-                $"{id} outputs a representation (an embedding). Such models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
+                $"{id} outputs a representation (an embedding). Embedding models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
             );
         if (plan?.IsKernel() == true)
             throw new InvalidInputException(
-                $"{id} is a kernel model. Its weights contain training rows, so it is not sent to devices. Start from a neural network or a linear model."
+                $"{id} is a kernel model. Kernel models are not sent to devices, because their weights contain training rows. Start from a neural network or a linear model."
             );
         var model = new DevicePlanModel
         {
@@ -128,8 +128,8 @@ internal sealed class ModelPreparation(
         var bytes = sets * codec.Describe(layout).Sum(static array => array.Bytes);
         if (bytes > devices.Value.MaxUpdateBytes)
             throw new InvalidInputException(
-                $"An update for '{spec.Name}' would be {bytes:N0} bytes, but gateways accept at most {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}). Use a more compact update.encoding"
-                    + (spec.Model.Clusters > 1 ? " or fewer model.clusters." : ".")
+                $"An update for '{spec.Name}' would be {bytes:N0} bytes, but gateways accept at most {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}). Set 'update.encoding' to a more compact encoding"
+                    + (spec.Model.Clusters > 1 ? ", or train fewer models ('model.clusters')." : ".")
             );
     }
 
@@ -153,7 +153,7 @@ internal sealed class ModelPreparation(
         return shared.Count > 0
             ? shared
             : throw new InvalidInputException(
-                $"All {source.Header.Entries.Count} tensors of {id} are marked as personal, so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
+                $"All {source.Header.Entries.Count} tensors of {id} are marked as personal (kept on each device), so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
             );
     }
 

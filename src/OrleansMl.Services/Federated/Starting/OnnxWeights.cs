@@ -43,7 +43,7 @@ public static class OnnxWeights
             .. parameters.Select(p =>
                 !found.TryGetValue(p.Name, out var initializer)
                     ? throw new InvalidDataException(
-                        $"{Path.GetFileName(model)} has no float32 initializer '{p.Name}', so its weights cannot be replaced. Start from a model version that was trained in this cluster."
+                        $"{Path.GetFileName(model)} has no float32 initializer '{p.Name}' (an ONNX weight tensor), so the model's weights cannot be updated. Start from a model version that was trained in this cluster."
                     )
                 : !initializer.Shape.SequenceEqual(p.Shape)
                 || initializer.Bytes != p.Elements * sizeof(float)

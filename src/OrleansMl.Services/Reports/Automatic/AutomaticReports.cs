@@ -158,7 +158,7 @@ internal sealed partial class AutomaticReports(
             > _options.MaxAutomaticModelBytes
         )
             throw new InvalidInputException(
-                $"its file is larger than {ReportOptions.Section}:{nameof(ReportOptions.MaxAutomaticModelBytes)}"
+                $"the model's file is larger than the limit set by {ReportOptions.Section}:{nameof(ReportOptions.MaxAutomaticModelBytes)}"
             );
 
         var report = await builder.BuildAsync(

@@ -194,7 +194,7 @@ public sealed class ModelExplainer(
             );
         if (players > limits.MaxPlayers)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxPlayers} features per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}. Each tensor element or image patch counts as a feature; use a larger patch."
+                $"explain: expected at most {limits.MaxPlayers} features per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}. Each tensor element or image patch counts as a feature. To reduce the count, increase the patch size."
             );
         var each =
             explain.Method == ExplanationMethod.Occlusion ? players + 2L
@@ -202,7 +202,7 @@ public sealed class ModelExplainer(
             : ((long)explain.Samples * (players - 1)) + 2;
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxEvaluations} evaluations ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}), got {rows * each} for {rows} rows of {players} features; use fewer rows or samples, or a larger patch."
+                $"explain: expected at most {limits.MaxEvaluations} evaluations ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}), got {rows * each} for {rows} rows of {players} features. Use fewer rows, fewer 'samples', or a larger patch size (the 'patch' setting)."
             );
     }
 

@@ -162,7 +162,7 @@ public sealed class ShapExplainer(
         );
         return values?.Values.Count < job.Count
             ? throw new InvalidInputException(
-                $"instances: with this model and background data, the limit is about {values.Values.Count:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use fewer background rows."
+                $"instances: the request has {job.Count:N0} rows, but only about {values.Values.Count:N0} rows per request can be explained with this model and background data. Send fewer rows at a time, or use fewer background rows."
             )
             : values;
     }
@@ -177,7 +177,7 @@ public sealed class ShapExplainer(
         var limit = options.Value.MaxShapEvaluations;
         if (perRow * job.Count > limit)
             throw new InvalidInputException(
-                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. The limit of {limit:N0} predictions ({CostOption}) allows {limit / perRow:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use fewer background rows or samples."
+                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. A request is limited to {limit:N0} predictions ({CostOption}), which allows {limit / perRow:N0} rows per request, got {job.Count:N0}. Send fewer rows at a time, or use fewer background rows or samples."
             );
         return new SampledShap(problem, inputs => Predict(job, inputs), batchRows).Compute(
             job.Request.Samples,
@@ -200,7 +200,7 @@ public sealed class ShapExplainer(
             return rows.All(row => row.All(double.IsFinite))
                 ? rows
                 : throw new InvalidInputException(
-                    $"{job.Version} returned NaN or infinity in '{job.Output}', which cannot be explained. Check the input rows and the background rows for missing values."
+                    $"{job.Version} returned NaN or infinity in '{job.Output}', so Shapley values cannot be computed. Check the input rows and the background rows for missing values."
                 );
         }
         finally
@@ -231,7 +231,7 @@ public sealed class ShapExplainer(
             return classes.Count == 2 ? 1 : null;
         if (classes.Count == 0)
             throw new InvalidInputException(
-                $"class: the model predicts a number, not classes, so the class '{name}' cannot be explained. Remove this option."
+                $"class: the model predicts a number, not classes, so the class '{name}' cannot be explained. Remove the 'class' option."
             );
         return classes.IndexOf(name) is >= 0 and var index
             ? index

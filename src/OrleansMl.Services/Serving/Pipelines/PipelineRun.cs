@@ -198,7 +198,7 @@ internal sealed class PipelineRun(
                 );
         }
         throw new InvalidInputException(
-            $"{response.Model}@{response.Version} has no output '{name}'. The model had this output when the pipeline was saved. Save the pipeline again, or move the alias back to the earlier version."
+            $"{response.Model}@{response.Version} has no output '{name}'. The model had this output when the pipeline was saved. Save the pipeline again, or point the model's alias back to the version that had this output."
         );
     }
 

@@ -25,7 +25,7 @@ internal sealed class SqlNode
     {
         if (depth > MaxDepth)
             throw new SqlExpressionException(
-                $"it is nested or chained more than {MaxDepth} levels deep; split it, or use IN for a long list of alternatives"
+                $"the expression is nested or chained more than {MaxDepth} levels deep. Split the expression, or replace a long chain of ORs with IN"
             );
     }
 }

@@ -230,7 +230,7 @@ internal static class Casts
         SqlValueText.ParseTimestamp(text) is (var local, 0)
             ? local
             : throw new SqlExpressionException(
-                $"{SqlExpressionException.Show(text)} has a UTC offset, and date columns have no time zone; write the time in UTC, or cast it to TIMESTAMPTZ"
+                $"{SqlExpressionException.Show(text)} has a UTC offset, but date columns have no time zone; write the time in UTC, or cast it to TIMESTAMPTZ"
             );
 
     private static string Format(object value, TypedSql source) =>

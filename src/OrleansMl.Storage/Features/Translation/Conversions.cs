@@ -169,7 +169,7 @@ internal static class Conversions
         return converted.Type == type
             ? converted
             : throw new SqlExpressionException(
-                $"{SqlExpressionException.Show($"{value.Value}")} is a number of calendar months; write it as INTERVAL n MONTH"
+                $"{SqlExpressionException.Show($"{value.Value}")} is an interval in calendar months, which must be written as INTERVAL n MONTH"
             );
     }
 

@@ -93,7 +93,7 @@ internal static class DateArithmetic
             name is "*" && (left.Type is SqlType.Integer || right.Type is SqlType.Integer);
         if (!isSum && !isMultiple)
             throw new SqlExpressionException(
-                $"'{name}' cannot combine {left.TypeName} and {right.TypeName}, because months have no fixed length; add each interval to the date separately"
+                $"'{name}' cannot combine {left.TypeName} and {right.TypeName}, because months have no fixed length. Add each interval to the date separately"
             );
 
         var months = Arithmetic.Binary(

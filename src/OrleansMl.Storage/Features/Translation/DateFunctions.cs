@@ -73,7 +73,7 @@ internal static class DateFunctions
         unit.Value is string name
             ? SqlCalendar.Canonical(name)
             : throw new SqlExpressionException(
-                $"{user} needs a time unit in single quotes as its first argument, such as 'day'"
+                $"the first argument of {user} must be a time unit in single quotes, such as 'day'"
             );
 
     private static TypedSql Part(string part, TypedSql value, string user)
@@ -104,7 +104,7 @@ internal static class DateFunctions
         };
         if (enclosing is not { } modulus || !interval.Has(SqlTraits.Difference))
             throw new SqlExpressionException(
-                $"extracting {SqlExpressionException.Show(part)} from this interval is not supported; use date_diff(), or use epoch() to get the interval's length in seconds"
+                $"extracting {SqlExpressionException.Show(part)} from this interval is not supported. Use date_diff() instead. For the interval's length in seconds, use epoch()"
             );
 
         var length = SqlCalendar.LengthOf(part)!.Value;

@@ -22,7 +22,7 @@ internal static class SqliteFunctions
                 or "group_concat"
         )
             throw new SqlExpressionException(
-                $"{name}() aggregates several rows, and an expression sees only its own row; to aggregate in a feature view, set the feature's 'aggregation' key"
+                $"{name}() aggregates several rows, but an expression can read only one row. To aggregate in a feature view, set the feature's 'aggregation' key"
             );
         if (
             name is "format"
@@ -67,7 +67,7 @@ internal static class SqliteFunctions
         );
         if (unknown is not null)
             throw new SqlExpressionException(
-                $"strftime() does not support '%{unknown}' with SQLite's argument order (format first); write strftime(timestamp, format)"
+                $"strftime() does not support '%{unknown}' when the format is the first argument; put the format last: strftime(timestamp, format)"
             );
 
         return Call(

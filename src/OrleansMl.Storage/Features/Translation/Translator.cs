@@ -60,7 +60,7 @@ internal sealed class Translator(IReadOnlyList<DatasetColumn> columns)
             ("glob", [var text, var pattern]) => TextFunctions.Glob(text, pattern),
             ("->" or "->>", _) => SqliteFunctions.Translate(name, operands),
             ("nocase", _) => throw new SqlExpressionException(
-                "COLLATE NOCASE is supported only on an operand of a comparison; use lower()"
+                "COLLATE NOCASE is supported only on an operand of a comparison; elsewhere, use lower() to ignore case"
             ),
             _ => Comparisons.Translate(name, operands),
         };
@@ -184,7 +184,7 @@ internal sealed class Translator(IReadOnlyList<DatasetColumn> columns)
             ColumnKind.Text or ColumnKind.Vector => SqlType.Text,
             ColumnKind.Date => SqlType.DateOrTimestamp,
             var other => throw new SqlExpressionException(
-                $"the column '{name}' holds {FeatureColumns.Describe(other)}, which SQL cannot read"
+                $"the column '{name}' holds {FeatureColumns.Describe(other)}, and SQL cannot read columns of that type"
             ),
         };
         return new TypedSql(type, writer => writer.NameOf(index));
