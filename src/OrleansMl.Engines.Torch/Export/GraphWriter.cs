@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Google.Protobuf;
 using OrleansMl.Engines.Torch.Export.Ir;
@@ -6,10 +5,16 @@ using DataType = OrleansMl.Engines.Torch.Export.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;
 
-/// <summary>Adds nodes and constants to a graph, giving each value a name of its own.</summary>
+/// <summary>
+/// Adds nodes and constants to a graph, and names their values. A repeated operation or constant is added only once, so the members
+/// of an ensemble share their preprocessing.
+/// </summary>
 internal sealed class GraphWriter(GraphProto graph)
 {
-    /// <summary>Adds an operator with one output, and returns that output's name: the given one, or a fresh one.</summary>
+    private readonly Dictionary<NodeProto, IReadOnlyList<string>> _outputs = [];
+    private readonly Dictionary<TensorProto, string> _constants = [];
+
+    /// <summary>Adds an operator with one output, and returns that output's name: the given one, or a generated one.</summary>
     public string Node(
         string operatorType,
         IReadOnlyList<string> inputs,
@@ -18,78 +23,68 @@ internal sealed class GraphWriter(GraphProto graph)
         string domain = ""
     )
     {
-        output ??= $"{operatorType.ToLowerInvariant()}_{graph.Node.Count}";
-        var node = new NodeProto
-        {
-            OpType = operatorType,
-            Name = $"{operatorType}_{graph.Node.Count}",
-            Domain = domain,
-        };
-        node.Input.AddRange(inputs);
-        node.Output.Add(output);
-        if (attributes is not null)
-            node.Attribute.AddRange(attributes);
-        graph.Node.Add(node);
+        if (output is null)
+            return Outputs(operatorType, inputs, attributes, count: 1, domain)[0];
+
+        Add(Operation(operatorType, inputs, attributes, domain), [output]);
         return output;
+    }
+
+    /// <summary>Adds an operator, and returns the generated names of its outputs.</summary>
+    public IReadOnlyList<string> Outputs(
+        string operatorType,
+        IReadOnlyList<string> inputs,
+        IEnumerable<AttributeProto>? attributes,
+        int count,
+        string domain = ""
+    )
+    {
+        var operation = Operation(operatorType, inputs, attributes, domain);
+        if (_outputs.TryGetValue(operation, out var known))
+            return known;
+
+        var name = $"{operatorType.ToLowerInvariant()}_{graph.Node.Count}";
+        string[] outputs = [name, .. Enumerable.Range(1, count - 1).Select(i => $"{name}_{i}")];
+        Add(operation, outputs);
+        return _outputs[operation] = outputs;
     }
 
     /// <summary>Adds weights, row-major, under their own name.</summary>
     public string Weights(string name, IReadOnlyList<long> shape, ReadOnlySpan<float> values)
     {
-        if (!BitConverter.IsLittleEndian)
-            throw new PlatformNotSupportedException(
-                "ONNX export requires a little-endian machine."
-            );
-        var tensor = NewTensor(name, shape, DataType.Float);
-        tensor.RawData = ByteString.CopyFrom(MemoryMarshal.AsBytes(values));
+        var tensor = Tensor(shape, DataType.Float, values);
+        tensor.Name = name;
+        graph.Initializer.Add(tensor);
         return name;
     }
 
-    /// <summary>Adds a constant of floats; no shape makes it a scalar.</summary>
+    /// <summary>Adds a constant of floats; an empty shape makes it a scalar.</summary>
     public string Floats(IReadOnlyList<long> shape, params ReadOnlySpan<float> values) =>
-        Weights($"constant_{graph.Initializer.Count}", shape, values);
+        Constant(Tensor(shape, DataType.Float, values));
 
     /// <summary>Adds a scalar constant in double precision.</summary>
-    public string Double(double value)
-    {
-        var name = $"constant_{graph.Initializer.Count}";
-        NewTensor(name, [], DataType.Double).RawData = ByteString.CopyFrom(
-            BitConverter.GetBytes(value)
-        );
-        return name;
-    }
+    public string Double(double value) => Doubles([], [value]);
 
     /// <summary>Adds a constant in double precision.</summary>
-    public string Doubles(IReadOnlyList<long> shape, ReadOnlySpan<double> values)
-    {
-        var name = $"constant_{graph.Initializer.Count}";
-        NewTensor(name, shape, DataType.Double).RawData = ByteString.CopyFrom(
-            MemoryMarshal.AsBytes(values)
+    public string Doubles(IReadOnlyList<long> shape, ReadOnlySpan<double> values) =>
+        Constant(Tensor(shape, DataType.Double, values));
+
+    /// <summary>Adds a one-dimensional constant of integers.</summary>
+    public string Integers(params ReadOnlySpan<long> values) =>
+        Constant(Tensor([values.Length], DataType.Int64, values));
+
+    /// <summary>Adds a one-dimensional constant of strings.</summary>
+    public string Texts(IReadOnlyList<string> values) =>
+        Constant(
+            new TensorProto
+            {
+                DataType = (int)DataType.String,
+                Dims = { values.Count },
+                StringData = { values.Select(ByteString.CopyFromUtf8) },
+            }
         );
-        return name;
-    }
 
-    /// <summary>Adds a one-dimensional constant of whole numbers.</summary>
-    public string Integers(params ReadOnlySpan<long> values)
-    {
-        var name = $"constant_{graph.Initializer.Count}";
-        var bytes = new byte[values.Length * sizeof(long)];
-        for (var i = 0; i < values.Length; i++)
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(i * sizeof(long)), values[i]);
-        NewTensor(name, [values.Length], DataType.Int64).RawData = ByteString.CopyFrom(bytes);
-        return name;
-    }
-
-    /// <summary>Adds a one-dimensional constant of texts.</summary>
-    public string Texts(IReadOnlyList<string> values)
-    {
-        var name = $"constant_{graph.Initializer.Count}";
-        NewTensor(name, [values.Count], DataType.String)
-            .StringData.AddRange(values.Select(ByteString.CopyFromUtf8));
-        return name;
-    }
-
-    /// <summary>An attribute of one whole number.</summary>
+    /// <summary>An attribute of one integer.</summary>
     public static AttributeProto Integer(string name, long value) =>
         new()
         {
@@ -107,7 +102,7 @@ internal sealed class GraphWriter(GraphProto graph)
             F = value,
         };
 
-    /// <summary>An attribute of whole numbers.</summary>
+    /// <summary>An attribute of integers.</summary>
     public static AttributeProto IntegerList(string name, params IEnumerable<long> values)
     {
         var attribute = new AttributeProto
@@ -140,11 +135,57 @@ internal sealed class GraphWriter(GraphProto graph)
         return attribute;
     }
 
-    private TensorProto NewTensor(string name, IReadOnlyList<long> shape, DataType type)
+    private static NodeProto Operation(
+        string operatorType,
+        IReadOnlyList<string> inputs,
+        IEnumerable<AttributeProto>? attributes,
+        string domain
+    ) =>
+        new()
+        {
+            OpType = operatorType,
+            Domain = domain,
+            Input = { inputs },
+            Attribute = { attributes ?? [] },
+        };
+
+    private static TensorProto Tensor<T>(
+        IReadOnlyList<long> shape,
+        DataType type,
+        ReadOnlySpan<T> values
+    )
+        where T : struct
     {
-        var tensor = new TensorProto { Name = name, DataType = (int)type };
-        tensor.Dims.AddRange(shape);
-        graph.Initializer.Add(tensor);
-        return tensor;
+        if (!BitConverter.IsLittleEndian)
+            throw new PlatformNotSupportedException(
+                "ONNX export requires a little-endian machine."
+            );
+
+        return new TensorProto
+        {
+            DataType = (int)type,
+            Dims = { shape },
+            RawData = ByteString.CopyFrom(MemoryMarshal.AsBytes(values)),
+        };
+    }
+
+    /// <summary>Adds a copy of the operation, which must stay unchanged because it is a dictionary key.</summary>
+    private void Add(NodeProto operation, IReadOnlyList<string> outputs)
+    {
+        var node = Operation(operation.OpType, operation.Input, operation.Attribute, operation.Domain);
+        node.Name = $"{operation.OpType}_{graph.Node.Count}";
+        node.Output.AddRange(outputs);
+        graph.Node.Add(node);
+    }
+
+    private string Constant(TensorProto value)
+    {
+        if (_constants.TryGetValue(value, out var known))
+            return known;
+
+        var named = value.Clone();
+        named.Name = $"constant_{graph.Initializer.Count}";
+        graph.Initializer.Add(named);
+        return _constants[value] = named.Name;
     }
 }

@@ -115,11 +115,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
             graph.Node("Identity", [value], output: head.Name);
             return;
         }
-        var wide = graph.Node(
-            "Cast",
-            [value],
-            [Integer("to", (long)TensorProto.Types.DataType.Double)]
-        );
+        var wide = graph.Cast(value, TensorProto.Types.DataType.Double);
         graph.Node("Add", [wide, graph.Double(offset)], output: head.Name);
     }
 

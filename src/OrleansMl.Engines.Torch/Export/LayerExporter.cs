@@ -138,16 +138,11 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
             [similarities, Wide(ParameterNames.Weight)],
             [Integer("transB", 1)]
         );
-        return graph.Node(
-            "Cast",
-            [scores],
-            [Integer("to", (long)TensorProto.Types.DataType.Float)]
-        );
+        return graph.Cast(scores, TensorProto.Types.DataType.Float);
 
         string Wide(string name) => Widen(Parameter(prefix, name));
 
-        string Widen(string value) =>
-            graph.Node("Cast", [value], [Integer("to", (long)TensorProto.Types.DataType.Double)]);
+        string Widen(string value) => graph.Cast(value, TensorProto.Types.DataType.Double);
 
         string SquaredLengths(string matrix, bool keepsColumn) =>
             graph.Node(

@@ -123,13 +123,11 @@ internal static class OnnxExporter
     )
     {
         var plan = trained.Plan;
-        var transforms = new TransformExporter(graph);
+        var inputs = new InputExporter(graph);
         if (trained.Trees.Count > 0)
         {
             var trees = new TreesExporter(graph);
-            var row = trees.Join([
-                .. plan.Inputs.Select(input => transforms.Write(input.Transform, input.Name)),
-            ]);
+            var row = inputs.WriteForTrees(plan.Inputs);
             foreach (var head in plan.Heads)
                 end(
                     head,
@@ -149,19 +147,10 @@ internal static class OnnxExporter
                     : throw new KeyNotFoundException($"Parameter '{name}' was not found.")
         );
 
-        var encoded = plan
-            .Inputs.Select(input =>
-                layers.Write(
-                    input.Encoder,
-                    transforms.Write(input.Transform, input.Name),
-                    prefix + ParameterNames.Encoder(input.Name)
-                )
-            )
-            .ToList();
-        var joined =
-            encoded.Count == 1
-                ? encoded[0]
-                : graph.Node("Concat", encoded, [GraphWriter.Integer("axis", 1)]);
+        var joined = inputs.WriteForNetwork(
+            plan.Inputs,
+            (input, x) => layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
+        );
         var combined = layers.Write(plan.Combiner, joined, prefix + ParameterNames.Combiner);
         foreach (var head in plan.Heads)
             end(

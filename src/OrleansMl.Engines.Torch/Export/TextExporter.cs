@@ -101,26 +101,7 @@ internal sealed class TextExporter(GraphWriter graph)
             domain: Domain
         );
 
-    /// <summary>N × width: 1 at each place that a row names, else 0; the place behind them is cut off.</summary>
-    private string Mark(string places, int width)
-    {
-        var shape = graph.Node("Shape", [places]);
-        var rows = graph.Node(
-            "Slice",
-            [shape, graph.Integers(0), graph.Integers(1), graph.Integers(0)]
-        );
-        var nothing = graph.Node(
-            "ConstantOfShape",
-            [graph.Node("Concat", [rows, graph.Integers(width + 1)], [Integer("axis", 0)])]
-        );
-        var found = graph.Node(
-            "ScatterElements",
-            [nothing, places, graph.Node("Expand", [graph.Floats([], 1), shape])],
-            [Integer("axis", 1)]
-        );
-        return graph.Node(
-            "Slice",
-            [found, graph.Integers(0), graph.Integers(width), graph.Integers(1)]
-        );
-    }
+    /// <summary>N × width: 1 at each position that a row lists, else 0. The position <paramref name="width"/> is padding, and is cut off.</summary>
+    private string Mark(string places, int width) =>
+        Columns(graph.MultiHot(places, width + 1), 0, width);
 }

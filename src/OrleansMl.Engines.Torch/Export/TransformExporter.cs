@@ -1,40 +1,26 @@
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
+using DataType = OrleansMl.Engines.Torch.Export.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;
 
-/// <summary>Writes the way from a raw feature to its encoder as ONNX operators, so that what serves gets raw features.</summary>
+/// <summary>Writes the preprocessing of raw features as ONNX operators, so that the served model takes raw features.</summary>
 internal sealed class TransformExporter(GraphWriter graph)
 {
     /// <summary>The domain of ONNX's classical-ML operators, of which only LabelEncoder is used.</summary>
     public const string MlDomain = "ai.onnx.ml";
-
-    private static readonly AttributeProto ToFloat = Integer(
-        "to",
-        (long)TensorProto.Types.DataType.Float
-    );
-
-    private static readonly AttributeProto ToDouble = Integer(
-        "to",
-        (long)TensorProto.Types.DataType.Double
-    );
 
     /// <summary>Writes the transform of the graph input <paramref name="x"/>.</summary>
     public string Write(InputTransform transform, string x) =>
         transform switch
         {
             ImageTransform image => Image(image, x),
-            NumberTransform number => Number(number, x),
+            NumberTransform number => Numbers([number], x),
             DateTransform date => new DateExporter(graph).Write(date, x),
-            CategoryTransform category => Category(category, x),
+            CategoryTransform category => graph.Node("Reshape", [CategoryIndex(category, x), graph.Integers(-1)]),
             TextTransform text => new TextExporter(graph).Write(text, x),
             TagsTransform tags => new TextExporter(graph).Write(tags, x),
-            BinaryTransform { AllowsMissing: true } binary => graph.Node(
-                "Where",
-                [graph.Node("IsNaN", [x]), graph.Floats([], binary.Fill ? 1 : 0), x]
-            ),
-            BinaryTransform => graph.Node("Cast", [x], [ToFloat]),
+            BinaryTransform binary => Binaries([binary], x),
             VectorTransform vector => Scaled(
                 x,
                 graph.Floats([1, vector.Length], [.. vector.Shift]),
@@ -49,7 +35,7 @@ internal sealed class TransformExporter(GraphWriter graph)
     {
         x = graph.Node(
             "Transpose",
-            [graph.Node("Cast", [x], [ToFloat])],
+            [graph.Cast(x, DataType.Float)],
             [IntegerList("perm", 0, 3, 1, 2)]
         );
         x = graph.Node("Div", [x, graph.Floats([], 255)]);
@@ -62,35 +48,48 @@ internal sealed class TransformExporter(GraphWriter graph)
     }
 
     /// <summary>
-    /// In double precision until the numbers are small, where callers send 64 bits: 32 would make large ones that differ by little equal.
+    /// Transforms columns of one datatype, N × columns. 64-bit values stay in double precision until they are scaled, because single
+    /// precision would merge large values that differ by little.
     /// </summary>
-    private string Number(NumberTransform number, string x)
+    public string Numbers(IReadOnlyList<NumberTransform> columns, string x)
     {
-        if (number.IsSingle)
-            return Filled(
-                graph.Node("IsNaN", [x]),
-                Scaled(
-                    x,
-                    graph.Floats([], (float)number.Shift),
-                    graph.Floats([], (float)number.Scale)
-                )
-            );
-        var isInteger = number.Datatype == "INT64";
+        var isInteger = columns[0].Datatype == "INT64";
         var missing = isInteger
             ? graph.Node("Equal", [x, graph.Integers(long.MinValue)])
             : graph.Node("IsNaN", [x]);
-        var moved = isInteger ? graph.Node("Sub", [x, graph.Integers((long)number.Shift)]) : x;
-        moved = isInteger
-            ? graph.Node("Cast", [moved], [ToDouble])
-            : graph.Node("Sub", [moved, graph.Double(number.Shift)]);
-        var scaled = graph.Node("Div", [moved, graph.Double(number.Scale)]);
-        return Filled(missing, graph.Node("Cast", [scaled], [ToFloat]));
+        var scaled = columns[0].IsSingle
+            ? Scaled(x, Floats(column => column.Shift), Floats(column => column.Scale))
+            : graph.Cast(graph.Node("Div", [Shifted(), Doubles(column => column.Scale)]), DataType.Float);
+        return graph.Node("Where", [missing, Floats(column => column.Apply(double.NaN)), scaled]);
 
-        string Filled(string missing, string scaled) =>
-            graph.Node("Where", [missing, graph.Floats([], number.Apply(double.NaN)), scaled]);
+        string Shifted()
+        {
+            if (!isInteger)
+                return graph.Node("Sub", [x, Doubles(column => column.Shift)]);
+
+            var shifts = graph.Integers([.. columns.Select(column => (long)column.Shift)]);
+            return graph.Cast(graph.Node("Sub", [x, shifts]), DataType.Double);
+        }
+
+        string Floats(Func<NumberTransform, double> value) =>
+            graph.Floats([columns.Count], [.. columns.Select(column => (float)value(column))]);
+
+        string Doubles(Func<NumberTransform, double> value) =>
+            graph.Doubles([columns.Count], [.. columns.Select(value)]);
     }
 
-    private string Category(CategoryTransform category, string x)
+    /// <summary>Transforms columns of one datatype, N × columns.</summary>
+    public string Binaries(IReadOnlyList<BinaryTransform> columns, string x)
+    {
+        if (!columns[0].AllowsMissing)
+            return graph.Cast(x, DataType.Float);
+
+        var fills = graph.Floats([columns.Count], [.. columns.Select(column => column.Fill ? 1f : 0)]);
+        return graph.Node("Where", [graph.Node("IsNaN", [x]), fills, x]);
+    }
+
+    /// <summary>Returns N × 1 indices; an unknown category has index 0.</summary>
+    public string CategoryIndex(CategoryTransform category, string x)
     {
         var keys = category.FromInteger
             ? IntegerList(
@@ -102,13 +101,12 @@ internal sealed class TransformExporter(GraphWriter graph)
             "values_int64s",
             Enumerable.Range(1, category.Values.Count).Select(i => (long)i)
         );
-        var index = graph.Node(
+        return graph.Node(
             "LabelEncoder",
             [x],
             [keys, positions, Integer("default_int64", 0)],
             domain: MlDomain
         );
-        return graph.Node("Reshape", [index, graph.Integers(-1)]);
     }
 
     private string Scaled(string x, string shift, string scale) =>

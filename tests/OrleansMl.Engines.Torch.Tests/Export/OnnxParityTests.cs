@@ -7,6 +7,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.Export.Ir;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Training;
@@ -59,6 +60,28 @@ public sealed class OnnxParityTests
                     $"{name}, head {head.Name}: every row has the same score."
                 );
             }
+        }
+    }
+
+    [Fact]
+    public void Only_categories_add_an_operator_per_column_and_ensemble_members_share_it()
+    {
+        Assert.Equal(CountOperators(2, members: 1) + 18, CountOperators(20, members: 1));
+        Assert.Equal(CountOperators(2, members: 3) + 18, CountOperators(20, members: 3));
+
+        static int CountOperators(int repeats, int members)
+        {
+            var plan = Plans.Interleaved(repeats);
+            using var file = new MemoryStream();
+            OnnxExporter.Write(
+                [
+                    .. Enumerable
+                        .Range(1, members)
+                        .Select(seed => new TrainedModelParameters(plan, [.. RandomParameters.Of(plan, seed)])),
+                ],
+                file
+            );
+            return ModelProto.Parser.ParseFrom(file.ToArray()).Graph.Node.Count;
         }
     }
 

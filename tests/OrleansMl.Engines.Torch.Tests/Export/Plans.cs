@@ -20,6 +20,7 @@ internal static class Plans
             ["mlp with silu"] = Mixed(ActivationKind.Silu, new DropoutLayer(0.5)),
             ["mlp with tanh"] = Mixed(ActivationKind.Tanh, new DropoutLayer(0)),
             ["mlp with sigmoid"] = Mixed(ActivationKind.Sigmoid, new DropoutLayer(0.1)),
+            ["interleaved columns"] = Interleaved(repeats: 3),
             ["cnn"] = Convolutional(normalized: false),
             ["cnn with batch norm"] = Convolutional(normalized: true),
             ["resnet"] = Residual(),
@@ -30,6 +31,26 @@ internal static class Plans
                 [Category(6), Binary(6), Regression(6)]
             ),
         };
+
+    /// <summary>A table whose kinds of columns alternate, and in which every column has its own preprocessing.</summary>
+    public static ModelPlan Interleaved(int repeats)
+    {
+        List<InputPlan> inputs = [];
+        for (var i = 0; i < repeats; i++)
+        {
+            string[] values = [.. Enumerable.Range(0, i + 2).Select(value => $"v{value}")];
+            inputs.AddRange(
+                Number($"a{i}") with { Transform = new NumberTransform(i, -i, i + 2) },
+                Number($"b{i}") with { Transform = new NumberTransform(-i, i, i + 3) },
+                new($"c{i}", $"c{i}", new CategoryTransform(false, values), [new OneHotLayer(i + 3)], i + 3),
+                Number($"d{i}") with { Transform = new NumberTransform(i, 1, i + 4) { Datatype = "FP64" } },
+                Flag($"e{i}")
+            );
+        }
+
+        var width = inputs.Sum(input => input.Width);
+        return new(inputs, [], width, [Category(width)]);
+    }
 
     private static ModelPlan Mixed(ActivationKind activation, Layer extra) =>
         new(

@@ -89,7 +89,7 @@ public static class PlanSignature
     }
 
     /// <summary>Returns an input's name, datatype and shape.</summary>
-    internal static TensorSignature Input(InputPlan input) =>
+    public static TensorSignature Input(InputPlan input) =>
         input.Transform switch
         {
             ImageTransform image => Tensor(

@@ -13,18 +13,6 @@ internal sealed class TreesExporter(GraphWriter graph)
     private const byte UpTo = 0;
     private const byte Among = 6;
 
-    /// <summary>Puts the inputs' features side by side, as trees get them.</summary>
-    public string Join(IReadOnlyList<string> inputs)
-    {
-        // A category comes as N places, anything else as N × width.
-        var columns = inputs.Select(x =>
-            graph.Node("Reshape", [Cast(x, DataType.Double), graph.Integers(0, -1)])
-        );
-        return inputs.Count == 1
-            ? columns.Single()
-            : graph.Node("Concat", [.. columns], [Integer("axis", 1)]);
-    }
-
     /// <summary>Writes an output's trees; gives N × classes.</summary>
     /// <param name="head">The trees.</param>
     /// <param name="width">Classes, or 1.</param>
@@ -36,7 +24,7 @@ internal sealed class TreesExporter(GraphWriter graph)
         // Without a tree that decides, the row still says how many answers there are.
         var sum =
             head.Trees.Count == 0
-                ? Cast(
+                ? graph.Cast(
                     graph.Node(
                         "Less",
                         [
@@ -55,11 +43,8 @@ internal sealed class TreesExporter(GraphWriter graph)
                     Attributes(head, width),
                     domain: TransformExporter.MlDomain
                 );
-        return Cast(graph.Node("Add", [sum, begin]), DataType.Float);
+        return graph.Cast(graph.Node("Add", [sum, begin]), DataType.Float);
     }
-
-    private string Cast(string x, DataType type) =>
-        graph.Node("Cast", [x], [Integer("to", (long)type)]);
 
     private static IEnumerable<AttributeProto> Attributes(HeadTrees head, int width)
     {
