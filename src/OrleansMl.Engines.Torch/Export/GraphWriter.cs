@@ -172,7 +172,12 @@ internal sealed class GraphWriter(GraphProto graph)
     /// <summary>Adds a copy of the operation, which must stay unchanged because it is a dictionary key.</summary>
     private void Add(NodeProto operation, IReadOnlyList<string> outputs)
     {
-        var node = Operation(operation.OpType, operation.Input, operation.Attribute, operation.Domain);
+        var node = Operation(
+            operation.OpType,
+            operation.Input,
+            operation.Attribute,
+            operation.Domain
+        );
         node.Name = $"{operation.OpType}_{graph.Node.Count}";
         node.Output.AddRange(outputs);
         graph.Node.Add(node);

@@ -149,7 +149,8 @@ internal static class OnnxExporter
 
         var joined = inputs.WriteForNetwork(
             plan.Inputs,
-            (input, x) => layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
+            (input, x) =>
+                layers.Write(input.Encoder, x, prefix + ParameterNames.Encoder(input.Name))
         );
         var combined = layers.Write(plan.Combiner, joined, prefix + ParameterNames.Combiner);
         foreach (var head in plan.Heads)

@@ -17,7 +17,10 @@ internal sealed class TransformExporter(GraphWriter graph)
             ImageTransform image => Image(image, x),
             NumberTransform number => Numbers([number], x),
             DateTransform date => new DateExporter(graph).Write(date, x),
-            CategoryTransform category => graph.Node("Reshape", [CategoryIndex(category, x), graph.Integers(-1)]),
+            CategoryTransform category => graph.Node(
+                "Reshape",
+                [CategoryIndex(category, x), graph.Integers(-1)]
+            ),
             TextTransform text => new TextExporter(graph).Write(text, x),
             TagsTransform tags => new TextExporter(graph).Write(tags, x),
             BinaryTransform binary => Binaries([binary], x),
@@ -59,7 +62,10 @@ internal sealed class TransformExporter(GraphWriter graph)
             : graph.Node("IsNaN", [x]);
         var scaled = columns[0].IsSingle
             ? Scaled(x, Floats(column => column.Shift), Floats(column => column.Scale))
-            : graph.Cast(graph.Node("Div", [Shifted(), Doubles(column => column.Scale)]), DataType.Float);
+            : graph.Cast(
+                graph.Node("Div", [Shifted(), Doubles(column => column.Scale)]),
+                DataType.Float
+            );
         return graph.Node("Where", [missing, Floats(column => column.Apply(double.NaN)), scaled]);
 
         string Shifted()
@@ -84,7 +90,10 @@ internal sealed class TransformExporter(GraphWriter graph)
         if (!columns[0].AllowsMissing)
             return graph.Cast(x, DataType.Float);
 
-        var fills = graph.Floats([columns.Count], [.. columns.Select(column => column.Fill ? 1f : 0)]);
+        var fills = graph.Floats(
+            [columns.Count],
+            [.. columns.Select(column => column.Fill ? 1f : 0)]
+        );
         return graph.Node("Where", [graph.Node("IsNaN", [x]), fills, x]);
     }
 

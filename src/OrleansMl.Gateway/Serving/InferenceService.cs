@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -39,6 +40,9 @@ internal sealed class InferenceService(
     // A body of this size is parsed in half a millisecond at most: for more, the socket's thread is not held.
     private const int QuickBytes = 256 * 1024;
 
+    // Rows of named values take far longer to parse than tensors.
+    private const int QuickRowBytes = 16 * 1024;
+
     // As text, numbers of this size take as long to write.
     private const int QuickAnswerBytes = 32 * 1024;
 
@@ -66,7 +70,7 @@ internal sealed class InferenceService(
         {
             var body = await InferenceBody.ReadAsync(context, head ?? 0, limit, memory);
             if (body.Length > QuickBytes)
-                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                await LeaveSocketThread();
             if (head > body.Length)
                 throw new InvalidInputException(
                     $"{InferenceResponder.HeaderLength}: expected 0 to {body.Length} (the length of the body), got {head}."
@@ -109,7 +113,7 @@ internal sealed class InferenceService(
         }
         memory.Release();
         if (SizeOf(response) > QuickAnswerBytes)
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await LeaveSocketThread();
         await InferenceResponder.SendAsync(context, response, parsed, labels);
     }
 
@@ -177,6 +181,9 @@ internal sealed class InferenceService(
         try
         {
             var given = await signatures.OfCallersAsync(route.Version, context.RequestAborted);
+            if (body.Length > QuickRowBytes)
+                await LeaveSocketThread();
+
             var instances = format?.ToInstances(body.Span, given) ?? body;
             parsed = InstanceReader.Read(instances.Span, given, maxInstances, memory);
             var request = new InferenceRequest
@@ -199,7 +206,10 @@ internal sealed class InferenceService(
             throw;
         }
         memory.Release();
-        // Whole before it is sent: what can't be written is an error, and no half of an answer.
+        if (SizeOf(response) > QuickAnswerBytes)
+            await LeaveSocketThread();
+
+        // The response is buffered, so that a value that cannot be written gives an error instead of truncated JSON.
         using var json = new PooledBufferWriter(FirstBuffer);
         try
         {
@@ -261,6 +271,9 @@ internal sealed class InferenceService(
                 $"{KeyHeader}: expected at most {MaxKeyLength} characters, got {key.Length}."
             );
     }
+
+    private static ConfiguredTaskAwaitable LeaveSocketThread() =>
+        Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     private static long SizeOf(InferenceResponse response)
     {

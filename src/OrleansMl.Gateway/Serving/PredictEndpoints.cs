@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
@@ -24,25 +25,33 @@ internal static class PredictEndpoints
             .MapGroup("/api/v1/models")
             .WithTags("Predictions")
             .Needs(Permission.Predict, ModelScope.Route);
+
+        // As parameters, services would cost each request a scope of its own.
+        var service = new Lazy<InferenceService>(
+            routes.ServiceProvider.GetRequiredService<InferenceService>,
+            LazyThreadSafetyMode.PublicationOnly
+        );
+        var options = routes.ServiceProvider.GetRequiredService<IOptions<GatewayOptions>>();
+
         models
             .MapPost(
                 "/{model}/predict",
-                (
-                    string model,
-                    InferenceService service,
-                    IOptions<GatewayOptions> options,
-                    HttpContext context
-                ) => PredictAsync(model, "", service, options, context)
+                (string model, HttpContext context) =>
+                    PredictAsync(model, "", service.Value, options, context)
             )
-            .WithMetadata(ServedCall.Metadata)
+            .WithMetadata(QuickEndpoint.Metadata, ServedCall.Metadata)
             .WithSummary(
                 "Get predictions for examples from the champion version, or from the latest version if there is no champion"
             )
             .TakesBody(typeof(PredictBody))
             .Produces<PredictionResponse>();
         models
-            .MapPost("/{model}/versions/{reference}/predict", PredictAsync)
-            .WithMetadata(ServedCall.Metadata)
+            .MapPost(
+                "/{model}/versions/{reference}/predict",
+                (string model, string reference, HttpContext context) =>
+                    PredictAsync(model, reference, service.Value, options, context)
+            )
+            .WithMetadata(QuickEndpoint.Metadata, ServedCall.Metadata)
             .WithSummary("Get predictions for examples from a specific version")
             .TakesBody(typeof(PredictBody))
             .Produces<PredictionResponse>();

@@ -18,7 +18,9 @@ internal sealed class PayloadCommits(IGrainFactory grains, IDatasetShardWriter? 
     public async Task WriteAsync(PayloadPart part, CancellationToken cancellationToken)
     {
         if (writer is null)
-            throw new InvalidInputException("This process cannot write dataset files, because it has no dataset writer.");
+            throw new InvalidInputException(
+                "This process cannot write dataset files, because it has no dataset writer."
+            );
         var written = await writer.WriteAsync(
             part.Table.Schema,
             part.Table.ToBatch(),

@@ -68,6 +68,9 @@ public sealed class OnnxEngineServicesTests
             services.GetRequiredService<IInferenceEngine>()
         );
 
-        Assert.Contains("Build with -p:Accelerator=cuda, or set ExecutionProvider to cpu", error.Message);
+        Assert.Contains(
+            "Build with -p:Accelerator=cuda, or set ExecutionProvider to cpu",
+            error.Message
+        );
     }
 }

@@ -77,7 +77,10 @@ public sealed class OnnxParityTests
                 [
                     .. Enumerable
                         .Range(1, members)
-                        .Select(seed => new TrainedModelParameters(plan, [.. RandomParameters.Of(plan, seed)])),
+                        .Select(seed => new TrainedModelParameters(
+                            plan,
+                            [.. RandomParameters.Of(plan, seed)]
+                        )),
                 ],
                 file
             );

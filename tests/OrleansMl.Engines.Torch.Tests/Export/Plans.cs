@@ -40,10 +40,25 @@ internal static class Plans
         {
             string[] values = [.. Enumerable.Range(0, i + 2).Select(value => $"v{value}")];
             inputs.AddRange(
-                Number($"a{i}") with { Transform = new NumberTransform(i, -i, i + 2) },
-                Number($"b{i}") with { Transform = new NumberTransform(-i, i, i + 3) },
-                new($"c{i}", $"c{i}", new CategoryTransform(false, values), [new OneHotLayer(i + 3)], i + 3),
-                Number($"d{i}") with { Transform = new NumberTransform(i, 1, i + 4) { Datatype = "FP64" } },
+                Number($"a{i}") with
+                {
+                    Transform = new NumberTransform(i, -i, i + 2),
+                },
+                Number($"b{i}") with
+                {
+                    Transform = new NumberTransform(-i, i, i + 3),
+                },
+                new(
+                    $"c{i}",
+                    $"c{i}",
+                    new CategoryTransform(false, values),
+                    [new OneHotLayer(i + 3)],
+                    i + 3
+                ),
+                Number($"d{i}") with
+                {
+                    Transform = new NumberTransform(i, 1, i + 4) { Datatype = "FP64" },
+                },
                 Flag($"e{i}")
             );
         }

@@ -125,7 +125,9 @@ internal sealed class TextSource : IRowSource
             _file = null;
         }
         if (!_table.IsWhole && _cells.Any(c => c.IsOfNumbers))
-            throw new ReadAgainException("A column was first detected as text, but its values turned out to be numeric.");
+            throw new ReadAgainException(
+                "A column was first detected as text, but its values turned out to be numeric."
+            );
     }
 
     public void Dispose() => _file?.Dispose();

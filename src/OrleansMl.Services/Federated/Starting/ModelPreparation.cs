@@ -129,7 +129,11 @@ internal sealed class ModelPreparation(
         if (bytes > devices.Value.MaxUpdateBytes)
             throw new InvalidInputException(
                 $"An update for '{spec.Name}' would be {bytes:N0} bytes, but gateways accept at most {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}). Set 'update.encoding' to a more compact encoding"
-                    + (spec.Model.Clusters > 1 ? ", or train fewer models ('model.clusters')." : ".")
+                    + (
+                        spec.Model.Clusters > 1
+                            ? ", or train fewer models ('model.clusters')."
+                            : "."
+                    )
             );
     }
 
