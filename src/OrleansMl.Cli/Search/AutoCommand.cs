@@ -90,8 +90,10 @@ internal static class AutoCommand
                 session.Get(group)
             );
             var dataset = await import.ResolveAsync(session.Get(source));
-            var left =
-                seconds - (long)session.Environment.TimeProvider.GetElapsedTime(began).TotalSeconds;
+
+            // Rounding up leaves time for this command to start and to print the result.
+            var spent = session.Environment.TimeProvider.GetElapsedTime(began);
+            var left = seconds - (long)Math.Ceiling(spent.TotalSeconds);
             var work = await session.Client.Work.SubmitAsync(
                 "search",
                 Write(
