@@ -20,7 +20,7 @@ internal static class GlobalOptions
         new("--api-key")
         {
             Description =
-                "API key. Default: OML_API_KEY. Prefer the environment variable, because command-line options are visible in the process list.",
+                "API key. Default: OML_API_KEY. Prefer setting OML_API_KEY, because command-line options are visible in the process list.",
             HelpName = "KEY",
             Recursive = true,
         };

@@ -195,7 +195,7 @@ internal sealed class GatewayTransport : IDisposable
                 OrleansMlErrorCodes.Unavailable,
                 state is { MayBeDone: true, Call.IsRepeatable: false }
                     ? $"{state.Call} got no response: {state.LastFailure}. The request was not retried, because it may have been executed."
-                    : $"{state.Call} reached no gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Is a silo running there?",
+                    : $"{state.Call} reached no gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Check that a silo is running at the gateway address.",
                 innerException: e
             );
         }

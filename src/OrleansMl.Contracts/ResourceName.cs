@@ -34,6 +34,6 @@ public static class ResourceName
         IsValid(name)
             ? name
             : throw new FormatException(
-                $"'{name}' is not a {what} name: expected 1 to {MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{name}' is not a {what} name: expected 1 to {MaxLength} characters (lower-case letters, digits, '.', '_' and '-'), beginning with a letter or digit."
             );
 }

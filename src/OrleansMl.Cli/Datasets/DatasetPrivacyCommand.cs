@@ -16,7 +16,7 @@ internal static class DatasetPrivacyCommand
     {
         var command = new Command(
             "privacy",
-            "Make a dataset private, or show its privacy budget. A private dataset can only be trained on with differential privacy."
+            "Make a dataset private, or show its privacy budget. Training on a private dataset requires differential privacy."
         ).Examples(
             "oml dataset privacy patients --epsilon 8",
             "oml dataset privacy patients --set policy.yaml",
@@ -40,7 +40,7 @@ internal static class DatasetPrivacyCommand
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. If you have never set this option, the actual row count is used, rounded to one significant digit."
+            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. If you have never set this option, the default is the actual row count rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",

@@ -25,7 +25,7 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var file = command.Option<string?>(
             "--set FILE",
-            "Validate each import against this file from now on. '-' reads standard input."
+            "Validate all future imports against the expectations in this file. '-' reads standard input."
         );
         var nothing = command.Option<bool>("--nothing", "Stop validating imports.");
         return command.Runs(async session =>
@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version. Blocking a version removes the rows that it added from the dataset's latest version."
+                "Block a dataset version. The dataset's latest version then excludes the rows that the blocked version added."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );

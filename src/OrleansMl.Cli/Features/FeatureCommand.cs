@@ -94,7 +94,7 @@ internal static class FeatureCommand
         );
         var keys = command.Argument<string[]>(
             "KEY=VALUE",
-            "Values of the view's keys.",
+            "The entity to look up: one value for each key of the feature view.",
             arity: ArgumentArity.OneOrMore
         );
         var at = command.Option<DateTimeOffset?>(

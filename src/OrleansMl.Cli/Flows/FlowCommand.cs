@@ -202,12 +202,12 @@ internal static class FlowCommand
         );
         var of = command.Option<string?>(
             "--of RUN",
-            "With --from, reuse the results of this earlier run for the skipped steps. Default: the latest."
+            "The earlier run that supplies the results of the steps that --from skips. Default: the latest."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         var id = command.Option<string?>(
             "--command-id ID",
-            "Idempotency key: repeating an ID returns the same run. Default: a new ID."
+            "An idempotency key. If you repeat the command with the same ID, the original run is returned. Default: a new ID."
         );
         command.Examples(
             $"oml flow run {Example}",

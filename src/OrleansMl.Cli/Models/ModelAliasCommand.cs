@@ -19,7 +19,7 @@ internal static class ModelAliasCommand
         var remove = command.Option<bool>("--remove", "Remove the alias.");
         var expected = command.Option<int?>(
             "--expected VERSION",
-            "Move the alias only if it currently points at this version; otherwise exit with code 4. Pass 0 to require that the alias is not set."
+            "Move the alias only if it currently points at this version; otherwise exit with code 4. Pass 0 to set the alias only if it does not exist yet."
         );
         var reason = command.Option<string?>(
             "--reason",

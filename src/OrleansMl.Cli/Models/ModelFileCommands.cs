@@ -17,7 +17,7 @@ internal static class ModelFileCommands
         );
         var columns = command.Option<string?>(
             "--columns A,B,…|FILE",
-            "The model's input columns, in training order. Give a comma-separated list, or a file with one name per line. Input data is then matched to the model by column name."
+            "The model's input columns, in training order. Give a comma-separated list, or a file with one name per line. With this option, the columns of your data are matched to the model's inputs by name."
         );
         var target = command.Option<string?>(
             "--target COLUMN",
@@ -33,7 +33,7 @@ internal static class ModelFileCommands
         );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
-            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. 'all' selects every input whose type supports missing values. For tree models, the import detects which inputs accept missing values."
+            "The inputs that accept missing values (NaN, or null in JSON), comma-separated. Pass 'all' to select every input whose type supports missing values. For tree models, the import detects which inputs accept missing values."
         );
         var sample = command.Option<string?>(
             "--sample FILE",
@@ -41,7 +41,7 @@ internal static class ModelFileCommands
         );
         var task = command.Option<string?>(
             "--task",
-            "The model's task. The default is classification if the model has class labels. Without class labels, the task is inferred from the ONNX graph."
+            "The model's task. The default is classification if the model has class labels. If the model has no class labels, the task is inferred from the ONNX graph."
         );
         task.AcceptOnlyFromAmong("classification", "binary", "regression", "unknown");
         var source = command.Option<string?>(

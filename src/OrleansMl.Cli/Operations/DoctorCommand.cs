@@ -16,7 +16,7 @@ internal static class DoctorCommand
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. If the silo is running, 'oml doctor' reads the configuration from that silo's arguments and environment variables. Default: oml-data if it exists, otherwise the installed service's data folder."
+            "The silo's data folder. If the silo is running, 'oml doctor' reads the configuration from that silo's arguments and environment variables. The default is the folder 'oml-data'. If that folder does not exist, the installed service's data folder is used."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(

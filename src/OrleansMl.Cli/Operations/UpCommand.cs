@@ -42,7 +42,7 @@ internal static class UpCommand
         );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",
-            "Extra arguments to pass to the silo. Put them after '--', as in 'oml up -- --Workers:Threads 2'.",
+            "Extra arguments to pass to the silo. Put the silo's arguments after '--', as in 'oml up -- --Workers:Threads 2'.",
             arity: ArgumentArity.ZeroOrMore
         );
         command.Examples(

@@ -25,7 +25,7 @@ internal static class ReportFlags
         );
         var split = command.Option<string?>(
             "--split",
-            "The split to evaluate on. By default, a report on the training dataset uses the held-out rows. A report on any other dataset uses all rows."
+            "The split to evaluate on. By default, a report on the training dataset uses the held-out rows. If the model was not trained on the dataset, the report uses all rows."
         );
         split.AcceptOnlyFromAmong("test", "validation", "train", "all");
         var groups = command.Option<string[]>(

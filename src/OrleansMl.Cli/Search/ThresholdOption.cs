@@ -13,7 +13,7 @@ internal static class ThresholdOption
     public static Option<string?> AddTo(Command command) =>
         command.Option<string?>(
             "--threshold GOAL",
-            $"The decision threshold for binary classification. Give a number to fix the threshold, or a goal to tune it automatically. Examples: {Forms}."
+            $"The decision threshold for binary classification. Give a number to use a fixed threshold. To tune the threshold automatically, give a goal instead. Examples: {Forms}."
         );
 
     /// <summary>Converts the option to the value of the search document's key, which the gateway checks.</summary>

@@ -19,7 +19,7 @@ internal static class AuditCommand
         );
         var request = command.Option<string?>(
             "--request ID",
-            "Only actions of the request with this ID."
+            "Show only actions that have this request ID."
         );
         var from = command.Option<DateTimeOffset?>(
             "--from TIME",

@@ -20,7 +20,7 @@ public static class ClusterTokenClientBuilderExtensions
             var tokens =
                 provider.GetService<ITokensClient>()
                 ?? throw new InvalidOperationException(
-                    "UseOrleansMlToken() needs a client to request tokens with. Call services.AddOrleansMlClient(…), or pass an OrleansMlClient."
+                    "UseOrleansMlToken() needs an OrleansMl client, which it uses to request tokens. Call services.AddOrleansMlClient(…), or pass an OrleansMlClient."
                 );
             return new ClusterTokenSource(
                 async cancellationToken =>

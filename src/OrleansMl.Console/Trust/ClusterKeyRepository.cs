@@ -36,7 +36,7 @@ internal sealed partial class ClusterKeyRepository(
     /// <inheritdoc/>
     public void StoreElement(XElement element, string friendlyName) =>
         throw new NotSupportedException(
-            "Data protection keys are derived from the cluster's secrets and cannot be created here."
+            "Data protection keys are derived from the cluster's secrets and cannot be created separately."
         );
 
     /// <summary>Reads the secrets before anything asks for a key.</summary>

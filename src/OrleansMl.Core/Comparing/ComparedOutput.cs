@@ -45,7 +45,7 @@ internal sealed record ComparedOutput(
                 : [];
         if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
             throw new InvalidInputException(
-                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. You can still check the training metrics in that step's condition."
+                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. The promotion step's condition can still check the training metrics."
             );
         var named = signature
             .Outputs.Select(output =>

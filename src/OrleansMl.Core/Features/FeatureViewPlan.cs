@@ -181,7 +181,7 @@ public sealed record FeatureViewPlan
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature must be a scalar or a vector, and a vector must use the aggregation 'last'. Remove the feature or change its aggregation."
+                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. Only scalars and vectors can be features. Vector features support only the aggregation 'last'. Remove the feature or change its aggregation."
             );
     }
 

@@ -37,7 +37,7 @@ public static class DeviceNumbers
         foreach (var part in packed)
         {
             if (shift > 56)
-                throw new InvalidDataException("A device number is longer than 9 bytes.");
+                throw new InvalidDataException("An encoded device number is longer than 9 bytes.");
             step |= (long)(part & 0x7F) << shift;
             shift += 7;
             if (part >= 0x80)

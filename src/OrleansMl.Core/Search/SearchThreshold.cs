@@ -44,7 +44,7 @@ internal static class SearchThreshold
             );
         if (search.PositiveClass is not null && model.Heads.All(head => head.PositiveClass is null))
             throw new InvalidInputException(
-                "search: positive_class: this setting requires a category target with two classes. For a boolean or 0/1 target, the positive class is always 'true' (1)."
+                "search: positive_class: this setting requires a target of type 'category' with two classes. For a boolean or 0/1 target, the positive class is always 'true' (1)."
             );
         if (ThresholdPlanner.FindUndefined(model, search.Optimize) is { } problem)
             throw new InvalidInputException($"search: optimize: {problem}");

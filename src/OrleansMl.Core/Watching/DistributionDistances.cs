@@ -116,7 +116,7 @@ public static class DistributionDistances
         ArgumentNullException.ThrowIfNull(reference);
         if (live.Count != reference.Count)
             throw new ArgumentException(
-                $"Expected {reference.Count} live bins to match the reference, got {live.Count}.",
+                $"The live histogram has {live.Count} bins, but the reference histogram has {reference.Count}.",
                 nameof(live)
             );
         var (n, m) = (live.Sum(double.CreateChecked), reference.Sum(double.CreateChecked));

@@ -128,7 +128,7 @@ internal sealed class IdxFile : IDisposable
             );
         if (_stream.FileLength > ContentBytes)
             throw new InvalidInputException(
-                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}: trailing bytes after the last row."
+                $"{Name}: expected {ContentBytes} bytes for {Describe()}, got {_stream.FileLength}. The file has trailing bytes after the last row."
             );
     }
 

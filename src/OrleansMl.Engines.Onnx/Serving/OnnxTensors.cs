@@ -164,7 +164,7 @@ internal static class OnnxTensors
             var dimension = tensor.Shape[i];
             if (dimension < 0 || (dimension > 0 && elements > int.MaxValue / dimension))
                 throw new InvalidInputException(
-                    $"input '{tensor.Name}': the shape [{string.Join(", ", tensor.Shape)}] is invalid. A tensor must have dimensions of 0 or more, and can hold at most {int.MaxValue:N0} elements."
+                    $"input '{tensor.Name}': the shape [{string.Join(", ", tensor.Shape)}] is invalid. Expected dimensions of 0 or more, and a total of at most {int.MaxValue:N0} elements."
                 );
             elements *= dimension;
         }

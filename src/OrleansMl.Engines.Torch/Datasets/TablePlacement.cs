@@ -56,11 +56,11 @@ internal sealed class TablePlacement(
 
         if (plan.CrossValidation is not null)
             throw new InvalidInputException(
-                $"{size}, which is too large for cross-validation. Cross-validation and hyperparameter searches keep all rows in memory. The rows may take at most {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
+                $"{size}, which is too large for cross-validation. Cross-validation and hyperparameter searches keep all rows in memory. The rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Remove 'rows: new' from the configuration to train on all rows, or raise the memory limit."
+                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Raise the memory limit, or train on all rows without replay by removing 'rows: new' from the configuration."
             );
 
         _notes.Add(

@@ -92,7 +92,7 @@ internal sealed class ExperimentReader(HttpContext context)
             && query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null }
         )
             throw new InvalidInputException(
-                "The parameter 'run' cannot be combined with filter, orderBy, offset or limit. Either list the runs or search for them."
+                "The parameter 'run' cannot be combined with filter, orderBy, offset or limit. Remove either 'run' or those other parameters."
             );
     }
 

@@ -191,7 +191,7 @@ internal static class FeastEndpoint
             await context.Grain<IFeatureViewGrain>(name).GetAsync(null, context.RequestAborted)
                 is null
             ? throw new NotFoundException(
-                $"feature_service: expected a feature view, or a model trained with feature views, got '{service}'."
+                $"feature_service: '{service}' is neither a feature view nor a model trained with feature views."
             )
             : [service];
     }

@@ -147,7 +147,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"Cannot mark dataset '{Name}' as in use: the request must name the task or model version that uses the dataset, but names '{hold.Holder}'."
+                $"Cannot mark dataset '{Name}' as in use: expected the ID of the task or model version that uses the dataset, got '{hold.Holder}'."
             );
 
         var state = _state.Current;
@@ -157,7 +157,7 @@ internal sealed partial class DatasetGrain(
             return;
         if (state.Holds.Count >= _options.HoldLimit)
             throw new ConflictException(
-                $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions. No more references are allowed."
+                $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions, so it has reached the limit on references."
             );
 
         await _state.CommitAsync(state with { Holds = [.. state.Holds, hold] });
@@ -369,7 +369,7 @@ internal sealed partial class DatasetGrain(
         var manifest = await ReadVersionAsync(previous.Version, cancellationToken);
         if (manifest is null)
             throw new ConflictException(
-                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted. To import the data again, send a new command ID."
+                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted. To import the data again, repeat the import with a new command ID."
             );
 
         var hasSameShards = manifest

@@ -130,7 +130,7 @@ internal sealed class DatasetImportGrain(
     {
         if (!ResourceName.IsValid(Dataset))
             throw new InvalidInputException(
-                $"'{Dataset}' is not a valid dataset name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Dataset}' is not a valid dataset name: expected 1 to {ResourceName.MaxLength} characters (lower-case letters, digits, '.', '_' and '-'), beginning with a letter or digit."
             );
 
         // A 0.2.0 silo that took the task could not join the chunks.

@@ -146,7 +146,7 @@ internal sealed partial class ModelGrain
             return;
         if (version is not { } number)
             throw new ConflictException(
-                $"{Name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed. Without the alias, requests would go to the newest version. Point the alias at another version instead."
+                $"{Name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed. Without the alias, requests would go to the newest version, even if that version is not approved. Point the alias at another version instead."
             );
         if (!Snapshot().MayServe(number))
             throw new ConflictException(

@@ -127,7 +127,7 @@ internal sealed class InferenceJobGrain(
             return chunks[chunk.Index] == chunk with { Notes = null } ? State : null;
         if (chunk.Index > chunks.Count)
             throw new InvalidInputException(
-                $"job '{Id}': expected chunk {chunks.Count}, got {chunk.Index}."
+                $"job '{Id}': chunks must arrive in order; expected chunk {chunks.Count}, got {chunk.Index}."
             );
 
         if (chunk.Artifact is { } artifact)

@@ -50,7 +50,7 @@ internal static class ScoringSpecs
             );
         if (spec.Rows < 1 || spec.Rows / spec.ChunkRows >= maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': expected 1 to {maxChunks} chunks, but the job has {spec.Rows} rows at {spec.ChunkRows} rows per chunk; use a larger chunk size."
+                $"job '{id}': expected 1 to {maxChunks} chunks. The job's {spec.Rows} rows do not fit that range at {spec.ChunkRows} rows per chunk; use a larger chunk size."
             );
 
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))

@@ -33,7 +33,7 @@ public sealed class CodeAccess(
         var owner = string.IsNullOrEmpty(json) ? null : TaskOwner.FromJson(json);
         if (owner?.ToGrant().Has(Permission.RunCode, project) is not true)
             throw new AccessRefusedException(
-                $"'{name}' runs code, which requires one of the roles {RolePermissions.RolesWith(Permission.RunCode)} in project '{project}'. Cross-site browser requests and requests that use a running task's token can never submit code."
+                $"'{name}' runs code, which requires one of the roles {RolePermissions.RolesWith(Permission.RunCode)} in project '{project}'. Code can never be submitted with a running task's token or in a cross-site browser request."
             );
 
         owner.RequireValidKey(keys, time.GetUtcNow());

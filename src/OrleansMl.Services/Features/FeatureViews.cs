@@ -382,7 +382,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Use the model itself as the source, or use a view that reads a dataset or topic."
+                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Use the model itself as the source. Alternatively, derive from a view that reads a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [

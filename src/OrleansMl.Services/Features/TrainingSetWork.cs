@@ -176,7 +176,7 @@ public sealed class TrainingSetWork(
             var columns = FeatureViews.Added(ask, view, rows, document.Time);
             if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)
                 throw new InvalidInputException(
-                    $"Column '{twice.Name}' would occur twice. Set prefix on one of the views to make the names unique."
+                    $"Column '{twice.Name}' would occur twice in the training set. Set 'prefix' on one of the feature views to make the column names unique."
                 );
             met.Add((view, columns));
         }

@@ -158,7 +158,7 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"use: '{reference}' refers to the labeling that you are saving. Specify a function of another labeling. To reuse an earlier version of this labeling's function, add the version number, as in {user}:FUNCTION@1."
+                $"use: '{reference}' refers to the labeling that you are saving. Specify a function from a different labeling. To reuse an earlier version of a function from the same labeling, add the version number, as in {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);

@@ -113,7 +113,7 @@ internal sealed class ModelVoter(
 
         return classes.FindPredicted(label)
             ?? throw new InvalidInputException(
-                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. To map a predicted class to a label, set the labeling function's 'predicts' key to that class. Then set its 'vote' key to the label."
+                $"Model {model} predicts '{label}', which is not one of the classes {string.Join(", ", classes.Names.Take(20))}. In the labeling function, set 'predicts' to the class that the model predicts. Set 'vote' to the label to assign for that prediction."
             );
     }
 

@@ -49,7 +49,7 @@ internal sealed record ReportSubject(
             request.Dataset
                 ?? version.Lineage.Dataset?.ToString()
                 ?? throw new InvalidInputException(
-                    $"dataset: {version.Id} was not trained in this cluster, so a report needs labeled rows. Run: oml model report {version.Id} --data DATASET --label COLUMN"
+                    $"dataset: {version.Id} was not trained in this cluster, so you must specify a labeled dataset for the report. Run: oml model report {version.Id} --data DATASET --label COLUMN"
                 )
         );
         var dataset =

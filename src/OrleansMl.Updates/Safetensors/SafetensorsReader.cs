@@ -37,7 +37,7 @@ internal static class SafetensorsReader
         most = Math.Min(most, MaxHeaderBytes);
         if (bytes < 2 || bytes > most || bytes > fileBytes - 8)
             throw new InvalidDataException(
-                $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must fit in the file and have 2 to {most} bytes."
+                $"the file declares a header of {bytes} bytes and is {fileBytes} bytes long. The header must be 2 to {most} bytes long and must fit in the file."
             );
         return (int)bytes;
     }
@@ -174,7 +174,7 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"Tensor '{entry.Name}' spans bytes {entry.Begin} to {entry.End}, but it must start at byte {place} and must not extend past the end of the data at byte {bytes}."
+                    $"Tensor '{entry.Name}' spans bytes {entry.Begin} to {entry.End}, but it must start at byte {place} and end by byte {bytes}, where the data ends."
                 );
             place = entry.End;
             var size = entry.Bytes();

@@ -31,7 +31,7 @@ public sealed class RingQuantizer
             throw new ArgumentOutOfRangeException(
                 nameof(range),
                 range,
-                $"the value range is too small or too large for {levels} quantization levels. The levels would be 2^{-ScaleBits} apart; expected a step size from 2^-60 to 2^60"
+                $"the value range is too small or too large for {levels} quantization levels. The quantization step would be 2^{-ScaleBits}; expected a step size from 2^-60 to 2^60"
             );
         _range = range;
         _scale = Math.ScaleB(1, ScaleBits);

@@ -16,7 +16,7 @@ public sealed partial class SecureServer
             throw new SecureFailedException(failure);
         if (Open is { } open)
             throw new InvalidOperationException(
-                $"The masks cannot be removed yet: the '{open}' step of secure aggregation is still open."
+                $"The sum of the updates cannot be unmasked yet: the '{open}' step of secure aggregation is still open."
             );
         var shares = Shares();
         var masks = new List<MaskKey>();

@@ -48,7 +48,10 @@ public sealed class JsonTextTests
         "[[1,2]]",
         "t.json, line 1: expected an array of objects or one object per line, got an array of arrays"
     )]
-    [InlineData("{\"a\":{\"0\":1}}", "t.json: the objects contain only nested arrays and objects")]
+    [InlineData(
+        "{\"a\":{\"0\":1}}",
+        "t.json: every field of the JSON records is a nested array or object"
+    )]
     public void What_is_no_list_of_objects_is_refused_with_its_line(string json, string message) =>
         Assert.StartsWith(message, Assert.Throws<InvalidInputException>(() => Text(json)).Message);
 

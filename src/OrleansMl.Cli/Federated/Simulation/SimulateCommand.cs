@@ -22,7 +22,7 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file with the secret from which the simulated devices' credentials are derived. The file is created if it does not exist. To simulate the same devices again, pass the same file. By default, each run simulates new devices."
+            "A file containing the secret used to generate credentials for the simulated devices. The file is created if it does not exist. To simulate the same devices as in an earlier run, pass the file that you used for that run. By default, each run simulates new devices."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",

@@ -25,7 +25,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var order = command.Option(
             "--order",
-            "How rows are chosen. With '--order test', rows are drawn at random from the test split. The order 'overlap' lists rows that other people have already labeled, so that you can measure how often labelers agree.",
+            "How rows are chosen. With '--order test', rows are drawn at random from the test split. With '--order overlap', the command lists rows that other people have already labeled, so that you can measure how often labelers agree.",
             otherwise: "active"
         );
         order.AcceptOnlyFromAmong([
@@ -59,7 +59,7 @@ internal static class ManualLabelCommands
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
             "--decide",
-            "Make this label the row's final label, overriding all other labels of the row."
+            "Make this label final, overriding any other labels for the row."
         );
         var skip = command.Option<bool>(
             "--skip",

@@ -90,7 +90,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Unavailable,
-                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}. The client is skipping all endpoints after recent failures on each of them.",
+                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}. The client skips an endpoint after recent failures, and every endpoint has failed recently.",
                 innerException: e
             )
             {

@@ -49,7 +49,7 @@ public static class PersonalDataChecks
             var action = remembered?.GetValueOrDefault(name);
             if (PersonalDataPlan.Protects(action) && ActionOf(commit.PersonalData, name) is null)
                 throw new InvalidInputException(
-                    $"Dataset '{dataset}' is set to {PersonalDataPlan.Verb(action!.Value)} column '{name}', but the new rows contain the column's unprotected values. Add the rows through an import, which protects the column automatically."
+                    $"Dataset '{dataset}' protects the personal data in column '{name}' with the action '{PersonalDataPlan.Verb(action!.Value)}'. That action was not applied to the new rows. Add the rows through an import, which protects the column automatically."
                 );
         }
     }

@@ -39,7 +39,7 @@ public static class LabelModelSelection
         ];
         if (options.Kind is LabelModelKind.WeightedVote && labeled.Count == 0)
             throw new InvalidInputException(
-                "The weighted-vote label model is trained on labeled rows, but no row has a known label. Label some rows, or choose another label model."
+                "The weighted-vote label model needs labeled rows for training, but there are none. Label some rows, or choose another label model."
             );
 
         var sample = Sample(features, options.Seed);

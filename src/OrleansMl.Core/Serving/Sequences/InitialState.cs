@@ -69,7 +69,7 @@ public static class InitialState
         var elements = data.Length / size;
         if (values.Count != 1 && values.Count != elements)
             throw new InvalidInputException(
-                $"sequences.states: expected 1 or {elements} initial values for input '{input}', got {values.Count}."
+                $"sequences.states: input '{input}' needs either a single initial value or one per element ({elements} values), got {values.Count}."
             );
         for (var i = 0; i < elements; i++)
         {

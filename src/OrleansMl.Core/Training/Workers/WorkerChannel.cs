@@ -111,7 +111,7 @@ public sealed class WorkerChannel(Stream stream) : IDisposable
         );
         if (body.Length > WorkerProtocol.MaxFrameBytes)
             throw new WorkerProtocolException(
-                $"A frame can have at most {WorkerProtocol.MaxFrameBytes} bytes, but {message.GetType().Name} needs {body.Length}."
+                $"A worker protocol message can have at most {WorkerProtocol.MaxFrameBytes} bytes, but this {message.GetType().Name} message has {body.Length} bytes."
             );
         var frame = new byte[HeaderBytes + body.Length];
         BinaryPrimitives.WriteInt32LittleEndian(frame, body.Length);

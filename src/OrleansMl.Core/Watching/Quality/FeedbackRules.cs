@@ -85,7 +85,7 @@ public static class FeedbackRules
         {
             if (outcome.Version is { } other && other != prediction.Version)
                 throw new InvalidInputException(
-                    $"{place}: the outcome names version {other}, but prediction {prediction} was not made by version {other}."
+                    $"{place}: the outcome specifies model version {other}, but prediction {prediction} was made by a different version."
                 );
             var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
             if (prediction.Experiment > experiment || at > now + ClockSkew)

@@ -45,7 +45,7 @@ internal sealed class JsonTable : IForeignTable
         Names = [.. order.Where(n => !_nested.Contains(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
-                $"{name}: the objects contain only nested arrays and objects. Nested values cannot be imported as columns. Provide an array of objects or one object per line. In each object, the keys must be column names and the values must be scalars."
+                $"{name}: every field of the JSON records is a nested array or object. Nested values cannot be imported as columns. Provide an array of objects or one object per line. In each object, the keys must be column names and the values must be scalars."
             );
         for (var i = 0; i < Names.Count; i++)
             _places[Names[i]] = i;

@@ -32,7 +32,7 @@ internal static class EmbeddedJson
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             throw new InvalidInputException(
-                $"{expected}: {e.Message} JSON has no NaN; send None for a missing value.",
+                $"{expected}: {e.Message} If a value is missing, send None, because NaN is not valid JSON.",
                 e
             );
         }

@@ -107,7 +107,7 @@ internal static class RegisteredModelEndpoints
             );
         }
         throw new InvalidInputException(
-            $"Too many models have a name like '{name}'. Choose a name that differs in at least one letter (a to z) or digit."
+            $"Too many models have names similar to '{name}'. Change at least one letter (a to z) or digit in the name."
         );
     }
 
@@ -141,7 +141,7 @@ internal static class RegisteredModelEndpoints
         // Services outside the cluster load models by name, and an unreviewed model could take a name that became free.
         if (fullName != model.Record.Name && model.State.Review.IsRequired)
             throw new ConflictException(
-                $"{model.Id} requires approval, so it cannot be renamed. Renaming would let a different model take the current name. Ask an administrator to stop requiring approval first."
+                $"{model.Id} requires approval, so it cannot be renamed. After a rename, an unapproved model could take the old name. Ask an administrator to stop requiring approval first."
             );
         if (fullName != model.Record.Name)
             await RequireUnusedAsync(call, name);

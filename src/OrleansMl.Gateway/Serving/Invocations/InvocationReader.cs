@@ -76,7 +76,7 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         var request = JsonNode.Parse(text, documentOptions: Strict) as JsonObject ?? [];
         if (request["params"] is not (null or JsonObject { Count: 0 }))
             throw new InvalidInputException(
-                "ONNX models take no 'params'. Remove it from the request."
+                "ONNX models take no 'params'. Remove 'params' from the request."
             );
 
         string[] keys = [.. request.Select(pair => pair.Key).Where(key => key != "params")];

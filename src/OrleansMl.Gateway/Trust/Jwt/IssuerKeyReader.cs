@@ -84,7 +84,7 @@ internal sealed class IssuerKeyReader : IDisposable
         return keys.Count > 0
             ? keys
             : throw new InvalidDataException(
-                $"None of the {set.Keys.Count} keys can be used: expected RSA signing keys of {MinRsaBits} bits or more, or EC signing keys."
+                $"None of the token issuer's {set.Keys.Count} keys can be used: expected RSA signing keys of {MinRsaBits} bits or more, or EC signing keys."
             );
     }
 

@@ -237,7 +237,7 @@ internal static class SequenceRules
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"The request was not applied, because it would leave the sequence in a state that is not a valid input for the next step. {error.Message}",
+                $"The request was not applied, because the resulting sequence state would be invalid as input to the next step. {error.Message}",
                 error
             );
         }

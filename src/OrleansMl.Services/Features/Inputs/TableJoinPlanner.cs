@@ -93,7 +93,7 @@ internal sealed class TableJoinPlanner(
             return;
         if (absentKey is not null)
             throw new InvalidInputException(
-                $"{table.Name} has no key column '{absentKey}'. The model uses this key to look up '{wanted[0].Column}' in feature view {origin.View}. Add the key column or the feature columns."
+                $"{table.Name} has no key column '{absentKey}'. The model uses this key to look up '{wanted[0].Column}' in feature view {origin.View}. Add the key column, or supply the feature values as columns."
             );
 
         var served = await FindOnlineAsync(origin.View, cancellationToken);

@@ -72,7 +72,7 @@ public static class ClusterStarts
         }
         if (!differs)
             throw new InvalidDataException(
-                $"All initial weights are 0, so the job cannot derive {clusters} different models from them (model.clusters). Start the job from a trained model version."
+                $"All initial weights are 0. The job needs nonzero weights to derive {clusters} different starting models (model.clusters). Start the job from a trained model version."
             );
     }
 

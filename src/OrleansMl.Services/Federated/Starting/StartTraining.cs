@@ -36,7 +36,7 @@ internal static class StartTraining
             );
         if (run.Spec.Config != config)
             throw new InvalidInputException(
-                $"training run '{run.Id}', which creates the initial weights, already exists with a different configuration. Choose another name for the job."
+                $"training run '{run.Id}', which creates the federated job's initial weights, already exists with a different configuration. Choose another name for the job."
             );
         return run switch
         {

@@ -181,7 +181,7 @@ public sealed class ResponseCache : IDisposable
         catch (TimeoutException error)
         {
             throw new UnavailableException(
-                $"The request timed out after {parameters.TimeoutMicroseconds / 1e3:0.###} ms while waiting for model version {version} to finish an identical request. Identical requests share one response.",
+                $"The request timed out after {parameters.TimeoutMicroseconds / 1e3:0.###} ms while waiting for model version {version} to finish an identical request.",
                 error
             );
         }

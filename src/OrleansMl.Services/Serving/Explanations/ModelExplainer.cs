@@ -202,7 +202,7 @@ public sealed class ModelExplainer(
             : ((long)explain.Samples * (players - 1)) + 2;
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
-                $"explain: expected at most {limits.MaxEvaluations} evaluations ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}), got {rows * each} for {rows} rows of {players} features. Use fewer rows, fewer 'samples', or a larger patch size (the 'patch' setting)."
+                $"explain: {rows} rows of {players} features need {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). Use fewer rows, fewer 'samples', or a larger patch size (the 'patch' setting)."
             );
     }
 

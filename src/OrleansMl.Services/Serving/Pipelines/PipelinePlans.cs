@@ -42,7 +42,7 @@ public sealed class PipelinePlans(IModelSource source)
                 )
             )
                 throw new UnavailableException(
-                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or point the models' aliases back at their previous versions."
+                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or point each model's alias back at the version that it pointed at before."
                 );
             plan = plan.WithColumnsOf(record.Signature);
         }

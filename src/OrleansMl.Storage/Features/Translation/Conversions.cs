@@ -44,7 +44,7 @@ internal static class Conversions
         || value.Has(SqlTraits.StringLiteral)
             ? Casts.To(value, SqlType.Boolean)
             : throw new SqlExpressionException(
-                $"{user} needs a condition, got {value.TypeName}; compare it with a value"
+                $"{user} needs a condition, got {value.TypeName}; write a comparison that is true or false"
             );
 
     /// <summary>Converts an argument of a string function. DuckDB accepts only text there; stored SQLite expressions pass any column.</summary>

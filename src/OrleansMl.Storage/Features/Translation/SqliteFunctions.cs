@@ -67,7 +67,7 @@ internal static class SqliteFunctions
         );
         if (unknown is not null)
             throw new SqlExpressionException(
-                $"strftime() does not support '%{unknown}' when the format is the first argument; put the format last: strftime(timestamp, format)"
+                $"strftime() does not support '%{unknown}' when the format string is the first argument; put the format last: strftime(timestamp, format)"
             );
 
         return Call(

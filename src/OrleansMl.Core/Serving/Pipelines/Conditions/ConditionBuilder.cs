@@ -118,7 +118,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
         return ConditionNodes.Value(operand)
             ?? throw new ExpressionException(
                 name.At,
-                $"'{name.Text}' is {operand.Type}, which a condition cannot use. Each row must hold numbers, a single boolean or a single string."
+                $"'{name.Text}' has the type {operand.Type}, which a condition cannot use. Each row must hold numbers, a single boolean or a single string."
             );
     }
 
