@@ -56,9 +56,9 @@ internal sealed class ModelPreparation(
             throw new InvalidInputException(
                 $"{id} outputs a representation (an embedding). Embedding models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
             );
-        if (plan?.IsKernel() == true)
+        if (HasTrainingRows(weights.Path))
             throw new InvalidInputException(
-                $"{id} is a kernel model. Kernel models are not sent to devices, because their weights contain training rows. Start from a neural network or a linear model."
+                $"{id} is or contains a kernel model. Kernel models are not sent to devices, because their weights contain training rows. Start from a neural network or a linear model."
             );
         var model = new DevicePlanModel
         {
@@ -159,6 +159,15 @@ internal sealed class ModelPreparation(
             : throw new InvalidInputException(
                 $"All {source.Header.Entries.Count} tensors of {id} are marked as personal (kept on each device), so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
             );
+    }
+
+    /// <summary>Reads the weights rather than the plan, because an ensemble has no plan but may have a kernel model as a member.</summary>
+    private static bool HasTrainingRows(string weights)
+    {
+        using var source = SafetensorsSource.Open(weights);
+        return source.Header.Entries.Any(entry =>
+            entry.Name.EndsWith($".{ParameterNames.Centers}", StringComparison.Ordinal)
+        );
     }
 
     /// <summary>The first weights with SCAFFOLD's control beside them, all 0.</summary>
