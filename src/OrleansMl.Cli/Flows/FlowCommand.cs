@@ -247,7 +247,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "backfill",
-            "Run a flow for earlier dataset versions or for past dates in its schedule. The command shows the progress of the runs."
+            "Run a flow for earlier dataset versions or for past times in its schedule. The command shows the progress of the runs."
         );
         var name = Name(command);
         var dataset = command.Option<string?>(

@@ -19,7 +19,7 @@ internal static class LineageCommand
         );
         var from = command.Option<bool>(
             "--from",
-            "Show what was derived from the given model or dataset version. Without this option, the command shows the version's upstream sources."
+            "Show what was derived from the given item. Without this option, the command shows the item's upstream sources."
         );
         command.Examples(
             "oml lineage fashion@7",

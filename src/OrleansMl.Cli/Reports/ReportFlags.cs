@@ -13,7 +13,7 @@ internal static class ReportFlags
     {
         var full = command.Option<bool>(
             "--full",
-            "Compute the full report, which uses more rows. The full report runs in a compute slot and adds three analyses: gradient-based adversarial attacks, integrated gradients, and membership inference with shadow models."
+            "Compute the full report, which uses more rows. The full report adds three analyses that run in a compute slot: gradient-based adversarial attacks, integrated gradients, and membership inference with shadow models."
         );
         var data = command.Option<string?>(
             "--data DATASET",

@@ -118,7 +118,7 @@ internal static class ProjectCommand
 
     private static Command Share()
     {
-        var command = new Command("share", "Share a resource or a model with another project.");
+        var command = new Command("share", "Let another project read a resource or call a model.");
         var share = ShareArguments(command);
         command.Examples("oml project share model shop.churn --with ads");
         return command.Shows(

@@ -33,7 +33,7 @@ internal static class SearchThreshold
     {
         if (search.Training is not null && search is not { Threshold: null, PositiveClass: null })
             throw new InvalidInputException(
-                "search: 'threshold' and 'positive_class' cannot be combined with 'training'. Set both keys on the output feature in the training configuration instead."
+                "search: 'threshold' and 'positive_class' cannot be combined with 'training'. Set these keys on the output feature in the training configuration instead."
             );
         if (
             search.Threshold is not null

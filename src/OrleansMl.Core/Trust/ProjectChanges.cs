@@ -96,7 +96,7 @@ public static class ProjectChanges
         var shares = table.Find(ProjectSnapshot.DefaultName)!.Shares;
         if (shares.FirstOrDefault(share => HasPrefix(share.Name)) is { } shared)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' is shared with project '{shared.With}'. That resource would move into the new project, because its name begins with '{name}'. Stop sharing this resource, or choose another project name."
+                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' is shared with project '{shared.With}'. That resource would move into the new project, because its name begins with '{prefix}'. Stop sharing this resource, or choose another project name."
             );
 
         return new ProjectSnapshot

@@ -60,7 +60,7 @@ internal sealed class TablePlacement(
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Raise the memory limit, or train on all rows without replay by removing 'rows: new' from the configuration."
+                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Raise the memory limit, or train on all rows by removing 'rows: new' and any 'replay' or 'consolidation' setting from the configuration."
             );
 
         _notes.Add(
