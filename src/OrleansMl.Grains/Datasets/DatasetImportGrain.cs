@@ -162,7 +162,7 @@ internal sealed class DatasetImportGrain(
         var (chunks, limit) = (files.Sum(file => file.Chunks.Count), limits.Value.MaxImportChunks);
         if (chunks > limit)
             throw new InvalidInputException(
-                $"files: expected at most {limit} chunks ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxImportChunks)}), got {chunks}. Use larger chunks, split the data across several imports, or import over HTTP."
+                $"files: expected at most {limit} chunks ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxImportChunks)}), got {chunks}. Use larger chunks, import part of the data and append the rest, or import over HTTP."
             );
     }
 

@@ -87,7 +87,7 @@ internal sealed class BlockingPlan(
             .SetEquals(_shards.Select(part => part.Import));
         if (NeedsVersion && _shards.Count == 0)
             throw new ConflictException(
-                $"Blocking would remove every row of the dataset's latest version, {newest!.Id}. Delete dataset version {newest.Id} first."
+                $"The blocked rows cannot be removed from {newest!.Id}, because the dataset would then be empty. Delete dataset version {newest.Id} first."
             );
     }
 

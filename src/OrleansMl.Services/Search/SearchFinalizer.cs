@@ -118,7 +118,7 @@ public sealed class SearchFinalizer(
         );
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(
-                $"The search's best model could not be trained: {run?.Error ?? "its run was cancelled"}"
+                $"The search's final model could not be trained: {run?.Error ?? "its run was cancelled"}"
             );
         var judged =
             run.Evaluations.FirstOrDefault(e => e.Split == "cross_validation")
