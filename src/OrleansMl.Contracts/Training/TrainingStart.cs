@@ -24,4 +24,8 @@ public sealed record TrainingStart
     /// <summary>If that dataset is split by time: the end of the rows that the version was trained on.</summary>
     [Id(10)]
     public Datasets.SplitBoundary? TrainedUntil { get; init; }
+
+    /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
+    [Id(11)]
+    public bool IsCrossValidated { get; init; }
 }

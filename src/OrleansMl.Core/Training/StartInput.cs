@@ -19,4 +19,7 @@ public sealed record StartInput
 
     /// <summary>If that dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
+
+    /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
+    public bool IsCrossValidated { get; init; }
 }

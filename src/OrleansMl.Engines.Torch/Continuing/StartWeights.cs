@@ -31,6 +31,7 @@ internal static class StartWeights
         )
         {
             TrainedUntil = start.TrainedUntil,
+            IsCrossValidated = start.IsCrossValidated,
         };
     }
 

@@ -398,7 +398,10 @@ public sealed class RunSubmission(
         if (config.StartFrom is { } version)
         {
             (start, var network) = await starts.FindAsync(version.Model, cancellationToken);
-            from = new ModelStart($"{start.Version}", network, start.Dataset);
+            from = new ModelStart($"{start.Version}", network, start.Dataset)
+            {
+                IsCrossValidated = start.IsCrossValidated,
+            };
         }
 
         var isPlanned = TrainingPlanner.TryPlan(

@@ -71,6 +71,7 @@ public sealed class TrainingStarts(
                 TrainedUntil = (
                     await TrainedPeriod.FindAsync(grains, version, cancellationToken)
                 )?.Until,
+                IsCrossValidated = version.Evaluations.Any(e => e.Split == "cross_validation"),
             },
             plan
         );

@@ -49,6 +49,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                     WeightsPath = await FetchAsync(start.Weights),
                     Dataset = start.Dataset,
                     TrainedUntil = start.TrainedUntil,
+                    IsCrossValidated = start.IsCrossValidated,
                 }
                 : null,
             ScratchDirectory = scratch,

@@ -25,6 +25,32 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
     }
 
     [Fact]
+    public async Task A_warm_start_says_if_its_start_version_was_trained_on_the_validation_rows()
+    {
+        await ImportAsync("seen", "ru.csv");
+        await TrainWithAsync("cross_validation: 2");
+
+        var fromCrossValidated = await TrainWithAsync("start_from: edge-seen@1");
+        await TrainWithAsync("");
+        var fromPlain = await TrainWithAsync("start_from: edge-seen@3");
+
+        Assert.Contains("also trained on the validation rows of edge-seen@1", fromCrossValidated);
+        Assert.DoesNotContain("validation rows of", fromPlain);
+
+        async Task<string> TrainWithAsync(string setting)
+        {
+            var path = silo.Scratch("edge-seen.yaml");
+            await File.WriteAllTextAsync(
+                path,
+                $"model: edge-seen\ndataset: edge-seen\ninput_features: all\noutput_features: [{{ name: price, column: цена, type: number }}]\nmodel_type: trees\ntrees: {{ num_iterations: 5 }}\n{setting}",
+                Cancel
+            );
+            var run = (await silo.Oml("train", path, "--follow", "--json")).Done();
+            return run.Json.GetProperty("notes").ToString();
+        }
+    }
+
+    [Fact]
     public async Task Columns_that_normalize_alike_can_be_sent_by_their_names()
     {
         await ImportAsync("pct", "pct.csv");

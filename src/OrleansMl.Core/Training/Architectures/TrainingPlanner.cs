@@ -120,6 +120,7 @@ public static class TrainingPlanner
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),
+                    .. start is null ? [] : StartNotes.OfSeenRows(start, dataset),
                 ],
             };
         return plan is not null;

@@ -31,6 +31,9 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     /// <summary>If its dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
 
+    /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
+    public bool IsCrossValidated { get; init; }
+
     /// <summary>Its input of a name, or null.</summary>
     public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);
 

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 
@@ -44,6 +45,15 @@ internal static class StartNotes
         var removals = removed.Count == 0 ? "" : $"; removed: {Join(removed)}";
         return [$"Warm start from {start.Version}{additions}{removals}."];
     }
+
+    /// <summary>Returns a note if the start version was trained on rows that this run validates on.</summary>
+    public static IReadOnlyList<string> OfSeenRows(ModelStart start, DatasetManifest dataset) =>
+        start.IsCrossValidated && start.Knows(dataset) && dataset.Splits.Validation > 0
+            ?
+            [
+                $"{start.Version} was cross-validated, so it was also trained on the validation rows of {start.Dataset}. The validation scores of this run are optimistic; compare test scores instead.",
+            ]
+            : [];
 
     private static string Join(List<string> names) =>
         names.Count <= MostNamed
