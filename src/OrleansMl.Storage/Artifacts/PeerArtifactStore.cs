@@ -171,7 +171,7 @@ internal sealed partial class PeerArtifactStore(
                     using var staged = await local.StageAsync(guarded, token);
                     if (staged.Id != id)
                         throw new ArtifactCorruptException(
-                            $"the {staged.Bytes} bytes received have the SHA-256 {staged.Id}"
+                            $"the downloaded copy does not match the artifact's ID: its {staged.Bytes} bytes have the SHA-256 {staged.Id}"
                         );
                     LogFetched(id, staged.Bytes, peer);
                     return staged.Commit();

@@ -192,7 +192,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (end is null || next > Convert.ToInt64(end))
             throw new InvalidInputException(
-                $"next: position {next} is past the end ({end ?? 0}) of partition {lease.Partition} of topic '{lease.Group.Topic}'. Send the position that follows the last fetched event."
+                $"The field 'next' is {next}, which is past the end of the partition. Partition {lease.Partition} of topic '{lease.Group.Topic}' ends at position {end ?? 0}. Send the position that follows the last fetched event."
             );
     }
 
@@ -241,7 +241,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (done != commit.Retried.Count || failed != again.Count)
             throw new StaleAttemptException(
-                $"The dead-letter events of group '{lease.Group}' in partition {lease.Partition} have already been processed or discarded. Fetch the group's events again."
+                $"In partition {lease.Partition} of group '{lease.Group}', at least one retried dead-letter event has already been processed or discarded. Fetch the group's events again."
             );
     }
 

@@ -178,7 +178,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (found.Count == 0)
             throw new StaleAttemptException(
-                $"Group '{lease.Group}' no longer has partition {lease.Partition}. The group or its topic may have been deleted."
+                $"The consumer group '{lease.Group}' no longer has a read position in partition {lease.Partition}. The group or its topic may have been deleted."
             );
         var (position, tries, fence) = found[0];
         if (fence != lease.Fence)

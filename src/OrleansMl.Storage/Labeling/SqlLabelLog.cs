@@ -24,7 +24,7 @@ internal sealed class SqlLabelLog(Database database, TimeProvider time) : ILabel
                     return first;
                 if (edits + command.Count > ILabelLog.MaxEdits)
                     throw new ConflictException(
-                        $"Labeling '{labeling}' has stored {edits} label changes, and {command.Count} more would exceed the limit of {ILabelLog.MaxEdits}. Export the labels and import them into a new labeling."
+                        $"The labeling '{labeling}' can store at most {ILabelLog.MaxEdits} label changes. It already has {edits}, and this request would add {command.Count}. Export the labels and import them into a new labeling."
                     );
 
                 await InsertAsync(connection, labeling, revision + 1, command, token);

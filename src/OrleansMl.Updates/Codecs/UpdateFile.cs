@@ -167,11 +167,11 @@ public sealed class UpdateFile : IDisposable
             var expected = arrays[i];
             if (!found.Remove(expected.Name, out var entry))
                 throw new InvalidDataException(
-                    $"The update has no array '{expected.Name}'; expected {Text(expected.Type, expected.Shape)}."
+                    $"The update has no array '{expected.Name}'. Include that array, with the type and shape {Text(expected.Type, expected.Shape)}."
                 );
             if (entry.Type != expected.Type || !entry.Shape.SequenceEqual(expected.Shape))
                 throw new InvalidDataException(
-                    $"The update's '{expected.Name}' is {Text(entry.Type, entry.Shape)}; expected {Text(expected.Type, expected.Shape)}."
+                    $"The update has an array of the wrong type or shape: '{expected.Name}' is {Text(entry.Type, entry.Shape)}; expected {Text(expected.Type, expected.Shape)}."
                 );
             entries[i] = entry;
         }

@@ -164,7 +164,7 @@ public static class WeightsDelta
         var hash = file.GetHash();
         if (!expected.SequenceEqual(hash))
             throw new InvalidDataException(
-                $"The {which} weights have the SHA-256 {Convert.ToHexStringLower(hash)}, but the delta (the file of weight changes) expects the SHA-256 {Convert.ToHexStringLower(expected)}. Request the full weights file instead of the delta."
+                $"The {which} weights do not match the checksum in the weights delta. Their SHA-256 is {Convert.ToHexStringLower(hash)}, but the delta expects {Convert.ToHexStringLower(expected)}. Request the full weights file instead of the delta."
             );
     }
 }

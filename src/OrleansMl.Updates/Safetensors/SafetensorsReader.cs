@@ -162,7 +162,7 @@ internal static class SafetensorsReader
     {
         if (!json.Read() || json.TokenType != type)
             throw new InvalidDataException(
-                $"'{what}': expected a {type} JSON token, got {json.TokenType}."
+                $"Invalid JSON value for '{what}': expected a {type} token, got {json.TokenType}."
             );
     }
 
@@ -174,13 +174,13 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"Tensor '{entry.Name}' spans bytes {entry.Begin} to {entry.End}, but it must start at byte {place} and end by byte {bytes}, where the data ends."
+                    $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}. To leave no gap or overlap, it must start at byte {place}. It must end by byte {bytes}, where the data ends."
                 );
             place = entry.End;
             var size = entry.Bytes();
             if (size != entry.End - entry.Begin)
                 throw new InvalidDataException(
-                    $"'{entry.Name}' takes {entry.End - entry.Begin} bytes, but its type and shape require {size?.ToString() ?? "more than the maximum size"}."
+                    $"According to its offsets, tensor '{entry.Name}' takes {entry.End - entry.Begin} bytes, but its type and shape require {size?.ToString() ?? "more than the maximum size"}."
                 );
             if (size > Array.MaxLength)
                 throw new InvalidDataException(

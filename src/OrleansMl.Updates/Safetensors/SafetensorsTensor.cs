@@ -26,7 +26,7 @@ public sealed record SafetensorsTensor(
     public ReadOnlySpan<float> AsSingles() =>
         Type is SafetensorsType.F32
             ? MemoryMarshal.Cast<byte, float>(Data.Span)
-            : throw new InvalidDataException($"'{Name}' holds {Type}, expected F32.");
+            : throw new InvalidDataException($"Tensor '{Name}' has type {Type}; expected F32.");
 
     /// <summary>Bytes of one element.</summary>
     internal static int SizeOf(SafetensorsType type) =>

@@ -45,7 +45,7 @@ internal sealed class SecurePacket(SafetensorsFile file)
             || w != width
         )
             throw new InvalidDataException(
-                $"'{name}' is {tensor.Type} [{string.Join(", ", tensor.Shape)}], expected U8 [{rows}, {width}]."
+                $"The array '{name}' has type {tensor.Type} and shape [{string.Join(", ", tensor.Shape)}]; expected type U8 and shape [{rows}, {width}]."
             );
         return tensor.Data;
     }
@@ -60,7 +60,7 @@ internal sealed class SecurePacket(SafetensorsFile file)
         var tensor = file.Get(name);
         if (tensor.Type is not SafetensorsType.I64 || tensor.Shape.Count != 1)
             throw new InvalidDataException(
-                $"'{name}' is {tensor.Type} [{string.Join(", ", tensor.Shape)}], expected I64 of one dimension."
+                $"The array '{name}' has type {tensor.Type} and shape [{string.Join(", ", tensor.Shape)}]; expected a one-dimensional array of type I64."
             );
         return MemoryMarshal.Cast<byte, long>(tensor.Data.Span).ToArray();
     }

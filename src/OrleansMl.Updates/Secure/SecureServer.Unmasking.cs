@@ -111,7 +111,7 @@ public sealed partial class SecureServer
                 return secret;
         }
         throw new SecureFailedException(
-            $"{_group.Name}: the sum of the updates cannot be unmasked in secure aggregation. Some of the {count} neighbours of device {device} sent invalid secret shares."
+            $"Secure aggregation cannot unmask the sum of the updates in {_group.Name}. For device {device}, {count} neighbours sent secret shares, and some of those shares are invalid."
         );
     }
 

@@ -104,7 +104,7 @@ internal static class DateFunctions
         };
         if (enclosing is not { } modulus || !interval.Has(SqlTraits.Difference))
             throw new SqlExpressionException(
-                $"extracting {SqlExpressionException.Show(part)} from this interval is not supported. Use date_diff() instead. For the interval's length in seconds, use epoch()"
+                $"cannot extract the date part {SqlExpressionException.Show(part)} from this interval. Use date_diff() instead. For the interval's length in seconds, use epoch()"
             );
 
         var length = SqlCalendar.LengthOf(part)!.Value;
