@@ -22,7 +22,7 @@ public static class DatasetSchemas
         foreach (var column in added)
             if (parent.Schema.All(c => c.Name != column.Name))
                 throw new InvalidInputException(
-                    $"Cannot append to {parent.Id}: it has no column '{column.Name}' ({Describe(column)}); expected the columns {Names(parent.Schema)}."
+                    $"Cannot append to {parent.Id}: the new rows have an extra column '{column.Name}' ({Describe(column)}). The dataset has only the columns {Names(parent.Schema)}."
                 );
         return
         [

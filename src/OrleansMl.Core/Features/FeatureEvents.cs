@@ -207,7 +207,7 @@ public sealed class FeatureEvents(FeatureLayout layout, bool byContent)
         size += section;
         if (size > int.MaxValue / 2)
             throw new InvalidInputException(
-                $"Key '{System.Text.Encoding.UTF8.GetString(key[..Math.Min(key.Length, 40)])}' has {entries.Length:N0} events ({size >> 20:N0} MiB), which exceeds the limit for one key. Check whether many entities share this key as a placeholder, such as 'unknown'."
+                $"Entity key '{System.Text.Encoding.UTF8.GetString(key[..Math.Min(key.Length, 40)])}' has {entries.Length:N0} events ({size >> 20:N0} MiB), which exceeds the limit for one key. Check whether the key is a placeholder, such as 'unknown', that many entities share."
             );
         var block = target.GetSpan(FeatureBlock.Align((int)size))[..FeatureBlock.Align((int)size)];
         block.Clear();

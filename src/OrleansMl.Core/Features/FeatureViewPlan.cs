@@ -181,7 +181,7 @@ public sealed record FeatureViewPlan
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. Only scalars and vectors can be features. Vector features support only the aggregation 'last'. Remove the feature or change its aggregation."
+                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature needs a scalar column, or a vector column with the aggregation 'last'. Remove the feature or, for a vector column, use 'last'."
             );
     }
 
@@ -192,14 +192,14 @@ public sealed record FeatureViewPlan
             && of is not (ColumnKind.Number or ColumnKind.Integer or ColumnKind.Boolean)
         )
             throw new InvalidInputException(
-                $"features: '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of {FeatureColumns.Describe(of)}; expected numbers."
+                $"features: the feature '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of {FeatureColumns.Describe(of)}. This aggregation needs numbers."
             );
         if (
             feature.Take is FeatureAggregation.Min or FeatureAggregation.Max
             && of is ColumnKind.Text
         )
             throw new InvalidInputException(
-                $"features: '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of strings; expected numbers or dates."
+                $"features: the feature '{feature.Name}' cannot compute the {feature.Take.ToString().ToLowerInvariant()} of strings. This aggregation needs numbers or dates."
             );
         var kind = feature.Take switch
         {

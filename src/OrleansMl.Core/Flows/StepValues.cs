@@ -81,7 +81,7 @@ public sealed class StepValues
         var parts = name.Split('.');
         if (!_values.TryGetValue(parts[0], out var value))
             throw new InvalidInputException(
-                $"'{name}': this run has no {parts[0]}{parts[0] switch
+                $"'{name}': this flow run has no value for '{parts[0]}'{parts[0] switch
                 {
                     "dataset" => "; it is only set by a dataset trigger, so write the dataset's name instead",
                     "event" => "; it is only set by a topic trigger",

@@ -60,7 +60,7 @@ public sealed class FeatureTable
     {
         if (!first.Select(Describe).SequenceEqual(second.Select(Describe)))
             throw new InvalidInputException(
-                $"The background data must have the same inputs and shapes as the rows ({string.Join(", ", first.Select(Describe))}), got {string.Join(", ", second.Select(Describe))}."
+                $"The background data must have the same inputs and shapes as the rows to explain. The rows have {string.Join(", ", first.Select(Describe))}. The background data has {string.Join(", ", second.Select(Describe))}."
             );
         return
         [

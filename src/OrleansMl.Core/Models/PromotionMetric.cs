@@ -40,7 +40,7 @@ internal sealed record PromotionMetric(bool OfChampion, string? Split, string Me
         if (parts.Length > 1 && !Splits.Contains(parts[0]))
             throw new ExpressionException(
                 name.At,
-                $"'{name.Text}': expected a split (train, validation, test or cross_validation) before the metric, got '{parts[0]}'. To use a metric from a model report, put the report section's name before the metric instead. The report sections are {string.Join(", ", ModelReport.SectionNames)}."
+                $"'{name.Text}': expected a split (train, validation, test or cross_validation) before the metric, got '{parts[0]}'. For a metric from a model report, write SECTION.METRIC, where SECTION is one of {string.Join(", ", ModelReport.SectionNames)}."
             );
         return parts.Length is 1 or 2 && parts[^1].Length > 0
             ? new PromotionMetric(ofChampion, parts.Length == 2 ? parts[0] : null, parts[^1])

@@ -36,7 +36,7 @@ public static class PrivacyPolicies
             throw new InvalidInputException($"delta: expected 0 to 0.1, got {policy.Delta}.");
         if (policy.Rows is < 2 or > int.MaxValue)
             throw new InvalidInputException(
-                $"rows: expected 2 to {int.MaxValue:N0}, got {policy.Rows}."
+                $"rows: expected a row count from 2 to {int.MaxValue:N0}, got {policy.Rows}."
             );
 
         foreach (var (name, column) in policy.Columns)
@@ -53,7 +53,7 @@ public static class PrivacyPolicies
                 > MaxDeclaredCharacters
         )
             throw new InvalidInputException(
-                $"columns: expected at most {PrivacyPolicy.MaxColumns:N0} columns, {PublicColumn.MaxValues:N0} values and {MaxDeclaredCharacters:N0} characters in total. The privacy policy declares {policy.Columns.Count:N0} columns and {values.Count:N0} values. Declare only each column's most frequent values."
+                $"columns: the privacy policy is too large. It declares {policy.Columns.Count:N0} columns (limit: {PrivacyPolicy.MaxColumns:N0}) and {values.Count:N0} values (limit: {PublicColumn.MaxValues:N0}). The column names and values together can have at most {MaxDeclaredCharacters:N0} characters. Declare only each column's most frequent values."
             );
     }
 

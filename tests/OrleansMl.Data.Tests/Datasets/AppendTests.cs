@@ -81,7 +81,10 @@ public sealed class AppendTests : IDisposable
 
     [Theory]
     [InlineData("a\n1\n", "expected a column 'b' (Text), but the new rows have only 'a'")]
-    [InlineData("a,b,c\n1,x,2\n", "it has no column 'c' (Integer); expected the columns 'a', 'b'")]
+    [InlineData(
+        "a,b,c\n1,x,2\n",
+        "extra column 'c' (Integer). The dataset has only the columns 'a', 'b'"
+    )]
     public async Task Appending_other_columns_is_refused_naming_them(string text, string expected)
     {
         var parent = Import.Commit(await RunAsync("a,b\n1,x\n", new SplitPolicy()));

@@ -19,13 +19,13 @@ public static class DeviceLabels
         ArgumentNullException.ThrowIfNull(labels);
         if (labels.Count > MostLabels)
             throw new InvalidInputException(
-                $"labels: expected at most {MostLabels}, got {labels.Count}."
+                $"labels: expected at most {MostLabels} device labels, got {labels.Count}."
             );
         foreach (var (name, value) in labels)
         {
             if (!ResourceName.IsValid(name))
                 throw new InvalidInputException(
-                    $"labels: '{name}' is not a valid name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                    $"labels: '{name}' is not a valid label name: expected 1 to {ResourceName.MaxLength} characters (lower-case letters, digits, '.', '_' and '-'), beginning with a letter or digit."
                 );
             if (value is not { Length: > 0 and <= MaxValue } || value.Any(char.IsControl))
                 throw new InvalidInputException(

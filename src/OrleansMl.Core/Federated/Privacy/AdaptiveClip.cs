@@ -27,7 +27,7 @@ public static class AdaptiveClip
             throw new ArgumentOutOfRangeException(
                 nameof(countNoise),
                 countNoise,
-                $"adaptive clipping needs a count noise above {noise / 2} (half of the 'privacy.noise' setting). Increase the setting 'privacy.adaptive.count_noise', or use more devices per round"
+                $"adaptive clipping needs 'privacy.adaptive.count_noise' to be above {noise / 2}, which is half of 'privacy.noise'. Increase 'count_noise'. If 'count_noise' is not set, you can use more devices per round instead"
             );
         return 1 / Math.Sqrt(1 / (noise * noise) - 1 / (4 * countNoise * countNoise));
     }

@@ -55,7 +55,7 @@ public sealed class LabelValidator(
         return label is null
             ? new LabelEdit(row, annotator, action, null)
             : throw new InvalidInputException(
-                $"the action '{action.ToString().ToLowerInvariant()}' takes no label, got '{RowText.Shorten(label, MaxQuoted)}'."
+                $"the action '{action.ToString().ToLowerInvariant()}' does not accept a label, got '{RowText.Shorten(label, MaxQuoted)}'. Remove the label."
             );
     }
 

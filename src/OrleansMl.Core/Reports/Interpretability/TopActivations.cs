@@ -84,7 +84,7 @@ internal sealed class TopActivations(
         return named.Max() < count
             ? named
             : throw new InvalidInputException(
-                $"units: expected unit indices from 0 to {count - 1} for the layer {layer.Name}, got {named.Max()}."
+                $"units: the layer '{layer.Name}' has no unit {named.Max()}. Its units are numbered 0 to {count - 1}."
             );
     }
 

@@ -72,7 +72,7 @@ internal sealed record ReportTarget(
         var column = RequireColumn(dataset, "label", label);
         if (ConfigOf(version)?.Outputs is { Count: > 1 } targets)
             throw new InvalidInputException(
-                $"label: {version.Id} has several targets; expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
+                $"label: model {version.Id} has several targets, so 'label' must name one of them. Expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
             );
 
         var first = Serving.Rows.TrainedColumns.SignatureOf(version).Outputs[0];

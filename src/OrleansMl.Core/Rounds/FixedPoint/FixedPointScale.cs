@@ -29,7 +29,7 @@ public static class FixedPointScale
         var largest = maxCoefficient * maxValue;
         if (!double.IsNormal(largest))
             throw new ArgumentException(
-                $"Cannot compute a fixed-point scale for a coefficient of {maxCoefficient} and values of {maxValue}: their product must be a normal floating-point number.",
+                $"Cannot compute a fixed-point scale: the largest coefficient ({maxCoefficient}) times the largest value ({maxValue}) overflows, underflows or is NaN.",
                 nameof(maxCoefficient)
             );
         var bits = Math.Min(
