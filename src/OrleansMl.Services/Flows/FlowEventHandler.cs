@@ -46,7 +46,7 @@ public sealed class FlowEventHandler(IGrainFactory grains, IProjects projects) :
         {
             if (message.Data.Length > MaxData)
                 throw new InvalidInputException(
-                    $"Event '{message.Id}': expected at most {MaxData} bytes for a flow, got {message.Data.Length}."
+                    $"Event '{message.Id}' is too large to trigger a flow: expected at most {MaxData} bytes of data, got {message.Data.Length} bytes."
                 );
             await flow.TakeAsync(
                 group.Topic,

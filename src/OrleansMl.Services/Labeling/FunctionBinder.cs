@@ -134,7 +134,7 @@ public sealed class FunctionBinder(
                 && !DatasetSchemas.Widens(match, key)
             )
                 throw new InvalidInputException(
-                    $"Column '{key.Name}' of {dataset.Id} holds {FeatureColumns.Describe(key.Kind)}, but '{match.Name}' of {table.Id} holds {FeatureColumns.Describe(match.Kind)}. Import both columns with the same type."
+                    $"Column '{key.Name}' of {dataset.Id} holds {FeatureColumns.Describe(key.Kind)}, but the matching column '{match.Name}' of the lookup dataset {table.Id} holds {FeatureColumns.Describe(match.Kind)}. Import both columns with the same type."
                 );
         }
         if (lookup.Value is { } value)

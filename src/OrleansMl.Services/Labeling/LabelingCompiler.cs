@@ -71,7 +71,7 @@ public sealed class LabelingCompiler(
         var output = document.OutputOf(name);
         if (!ResourceName.IsValid(output))
             throw new InvalidInputException(
-                $"output: the default name '{output}' is too long for a dataset. Set 'output'."
+                $"output: the output dataset's default name '{output}' is too long. Set 'output' to a shorter name."
             );
         if (output == document.Dataset.Name)
             throw new InvalidInputException(
@@ -87,7 +87,7 @@ public sealed class LabelingCompiler(
     {
         if (!labeling.Key.SequenceEqual(previous.Key))
             throw new ConflictException(
-                $"Labeling '{labeling.Name}' has manual labels that identify their rows by {string.Join(", ", previous.Key.Take(20))}, so the labeling's key columns cannot change. Keep the key columns, or save the labeling under a new name."
+                $"The key columns of the labeling '{labeling.Name}' cannot change, because its manual labels use them to identify rows. Keep the current key columns ({string.Join(", ", previous.Key.Take(20))}), or save the labeling under a new name."
             );
         if (labels.Values.Except(labeling.Classes).FirstOrDefault() is { } removed)
             throw new ConflictException(
@@ -186,7 +186,7 @@ public sealed class LabelingCompiler(
                 return [found with { Name = parts[1] }];
         }
         throw new NotFoundException(
-            $"use: function {reference} was not found. 'oml label show {parts[0]}' lists the current versions."
+            $"use: function {reference} was not found. To list the current function versions, run 'oml label show {parts[0]}'."
         );
     }
 }

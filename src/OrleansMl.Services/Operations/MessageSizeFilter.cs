@@ -21,7 +21,7 @@ internal sealed class MessageSizeFilter : IOutgoingGrainCallFilter
         return bytes <= MaxBytes
             ? context.Invoke()
             : throw new InvalidInputException(
-                $"{context.InterfaceName}.{context.MethodName} of {context.TargetId}: expected arguments of at most {MaxBytes} bytes, got {bytes}; send fewer rows at a time. Alternatively, upload large content to the artifact store and pass the artifact's id."
+                $"The call {context.InterfaceName}.{context.MethodName} to {context.TargetId} is too large: expected arguments of at most {MaxBytes} bytes, got {bytes} bytes. Send fewer rows at a time, or upload large content to the artifact store and pass the artifact's id."
             );
     }
 

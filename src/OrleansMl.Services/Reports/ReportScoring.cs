@@ -96,7 +96,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             && data.Evaluated.Targets.All(target => target >= reader.ModelClassCount)
         )
             throw new InvalidInputException(
-                $"None of the labels in '{column}' is a class of {context.Version.Id}. The labels are {Quote(reader.Classes.Skip(reader.ModelClassCount))}. The model's classes are {Quote(reader.Classes.Take(reader.ModelClassCount))}. Choose another label column with --label, or import the model again and list its classes with --labels."
+                $"None of the labels in column '{column}' is a class of model {context.Version.Id}. The labels are {Quote(reader.Classes.Skip(reader.ModelClassCount))}. The model's classes are {Quote(reader.Classes.Take(reader.ModelClassCount))}. Choose another label column with --label, or import the model again and list its classes with --labels."
             );
     }
 

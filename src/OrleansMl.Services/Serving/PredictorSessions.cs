@@ -364,7 +364,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     {
         if (bytes > _options.MaxSessionBytes)
             throw new UnavailableException(
-                $"the model needs {bytes:N0} bytes of memory, but the budget of silo {_silo} for all models is {_options.MaxSessionBytes:N0} ({PredictorOptions.Section}:{nameof(PredictorOptions.MaxSessionBytes)})."
+                $"the model needs {bytes:N0} bytes of memory, but silo {_silo} allows only {_options.MaxSessionBytes:N0} bytes for all models together ({PredictorOptions.Section}:{nameof(PredictorOptions.MaxSessionBytes)})."
             );
     }
 

@@ -178,7 +178,7 @@ internal sealed partial class WorkRunner(
                 );
             if (_running.Values.Any(other => other.Slots.Intersect(slots).Any()))
                 throw new ConflictException(
-                    $"Cannot start {work}: one of the slots {string.Join(", ", slots)} is running another task."
+                    $"Cannot start the task {work}: another task is using at least one of the required slots ({string.Join(", ", slots)})."
                 );
             _running.Add(work, running);
         }

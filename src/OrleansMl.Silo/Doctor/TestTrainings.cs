@@ -176,7 +176,7 @@ internal sealed class TestTrainings : IAsyncDisposable
         var accuracy = outcome.Evaluations[0].Metrics["accuracy"];
         if (accuracy < MinimumAccuracy)
             throw new DeviceFailureException(
-                $"The test model reached an accuracy of {accuracy:F2} on '{device}', expected at least {MinimumAccuracy}."
+                $"The test model reached an accuracy of {accuracy:F2} on device '{device}'. The required minimum is {MinimumAccuracy}."
             );
 
         var sample = GoldenSample.Parse(

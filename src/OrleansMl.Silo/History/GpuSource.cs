@@ -84,7 +84,7 @@ internal sealed class GpuSource(string silo, string? searchPath, TimeProvider ti
             return process.ExitCode == 0
                 ? output
                 : throw new InvalidOperationException(
-                    $"{program} exited with {process.ExitCode}: {output.Trim()}"
+                    $"{program} exited with code {process.ExitCode}: {output.Trim()}"
                 );
         }
         finally

@@ -86,7 +86,7 @@ public static class RoundCombiner
         foreach (var sum in input.Sums)
             if (sum.Elements != elements || sum.Sets != strategy.Sums)
                 throw new ArgumentException(
-                    $"The summed device updates have the wrong size. The strategy {strategy.Name} expects {strategy.Sums} arrays of {elements} elements, got {sum.Sets} arrays of {sum.Elements} elements.",
+                    $"The summed device updates have the wrong size. The strategy {strategy.Name} expects {strategy.Sums} arrays of {elements} elements, but received {sum.Sets} arrays of {sum.Elements} elements.",
                     nameof(input)
                 );
     }
@@ -196,7 +196,7 @@ public static class RoundCombiner
             {
                 if (!float.IsFinite(after[i]))
                     throw new InvalidDataException(
-                        $"Training diverged: '{NameOf(input.Layout, offset + i)}' became {after[i]} in this round. Try a smaller learning rate on the devices or in the server's strategy ({strategy.Name})."
+                        $"Training diverged: a weight in the tensor '{NameOf(input.Layout, offset + i)}' became {after[i]} in this round. Try a smaller learning rate on the devices or in the server's strategy ({strategy.Name})."
                     );
                 var change = (double)after[i] - before[i];
                 squares += change * change;

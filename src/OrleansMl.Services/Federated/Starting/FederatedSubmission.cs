@@ -43,7 +43,7 @@ public sealed class FederatedSubmission(
         var document = Read(text);
         if (name is not null && document.Name != name)
             throw new InvalidInputException(
-                $"name: expected '{name}' (the job name in the request), got '{document.Name}'."
+                $"name: the request names the job '{name}', but the job definition names it '{document.Name}'. Use the same name in both."
             );
         var grain = grains.GetGrain<IFederatedJobGrain>(document.Name);
         var known = await grain.GetAsync(cancellationToken);

@@ -48,7 +48,7 @@ public static class OnnxWeights
                 : !initializer.Shape.SequenceEqual(p.Shape)
                 || initializer.Bytes != p.Elements * sizeof(float)
                     ? throw new InvalidDataException(
-                        $"Initializer '{p.Name}' in {Path.GetFileName(model)} has shape [{string.Join(", ", initializer.Shape)}] and {initializer.Bytes} bytes, but the weights have shape [{string.Join(", ", p.Shape)}]."
+                        $"Initializer '{p.Name}' in {Path.GetFileName(model)} has shape [{string.Join(", ", initializer.Shape)}] and holds {initializer.Bytes} bytes. Expected float32 weights of shape [{string.Join(", ", p.Shape)}]."
                     )
                 : initializer
             ),

@@ -36,7 +36,7 @@ internal static class StartTraining
             );
         if (run.Spec.Config != config)
             throw new InvalidInputException(
-                $"training run '{run.Id}', which creates the federated job's initial weights, already exists with a different configuration. Choose another name for the job."
+                $"training run '{run.Id}' already exists with a different configuration. The federated job needs that run name to train its initial weights. Choose another name for the job."
             );
         return run switch
         {
@@ -46,7 +46,7 @@ internal static class StartTraining
                     or TrainingRunPhase.Failed
                     or TrainingRunPhase.Cancelled
             } => throw new InvalidInputException(
-                $"training run '{run.Id}' ended in phase {run.Phase} without producing the initial weights for the federated job. {run.Error}"
+                $"training run '{run.Id}' did not produce the federated job's initial weights. The run ended in phase '{run.Phase}'. {run.Error}"
             ),
             _ => null,
         };

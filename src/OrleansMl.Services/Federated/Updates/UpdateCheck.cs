@@ -182,7 +182,7 @@ internal static class UpdateCheck
         && Math.Abs(value) <= MostMetric
             ? value
             : throw new InvalidDataException(
-                $"The update reports '{text}' for '{name}'; expected a number whose absolute value is at most {MostMetric:N0}."
+                $"The update reports the value '{text}' for the metric '{name}'. Expected a number whose absolute value is at most {MostMetric:N0}."
             );
 
     private static InvalidDataException Wrong(string name, string actual) =>

@@ -108,7 +108,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         var other = changes.Find(edit => edit.Annotator != options.Caller).Annotator;
         if (other is not null && !options.MayImpersonate)
             throw new AccessRefusedException(
-                $"{options.File} changes labels made by '{other}', but you are '{options.Caller}'. Importing labels under other people's names needs the operator role. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
+                $"Importing {options.File} would change labels under the name '{other}', but your name is '{options.Caller}'. Importing labels under other people's names needs the operator role. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
             );
 
         if (changes.Count < edits.Count)
@@ -145,7 +145,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         {
             if (change?.Row is null)
                 throw new InvalidInputException(
-                    "expected a label change that specifies a row, got null."
+                    "this entry is null, or its field 'row' is missing or null. Set 'row' to the ID of the row whose label you want to change."
                 );
 
             var row = validator.FindRow(change.Row) ?? throw validator.UnknownRow(change.Row);
@@ -154,7 +154,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"Change {position + 1}: {error.Message} Nothing was changed.",
+                $"Entry {position + 1} in the list of label changes: {error.Message} Nothing was changed.",
                 error
             );
         }

@@ -104,7 +104,7 @@ internal sealed class NextRows(
             return order is LabelOrder.Active
                 ? []
                 : throw new InvalidInputException(
-                    $"Ordering rows by 'disagreement' needs at least 2 labeling functions, but labeling '{workspace.Labeling.Name}' has {functions}. Use the order 'active'."
+                    $"Ordering rows by 'disagreement' needs at least 2 labeling functions, but the number of functions in the labeling '{workspace.Labeling.Name}' is {functions}. Add functions, or use the order 'active'."
                 );
 
         var (ranking, isNew) = await workspace.Turns.RunAsync(

@@ -270,7 +270,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         var end = EstimateEnd(call, out var calls);
         if (end > call.Deadline)
             throw new UnavailableException(
-                $"Model version {_version} cannot respond within the request's timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms: {calls} requests are queued ahead of it, and the response would take at least {Milliseconds(end - call.ArrivedAt):0.###} ms."
+                $"Model version {_version} cannot respond within the request's timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms. The queue has {calls} requests ahead of this one, and the response would take at least {Milliseconds(end - call.ArrivedAt):0.###} ms."
             )
             {
                 RetryAfter = EstimateDrainTime(call),

@@ -54,12 +54,12 @@ internal sealed class ExplanationRuns(
         var width = TensorElement.Elements(tensor) / values.Length;
         if (width < 1 || tensor.Shape.Count == 0 || tensor.Shape[0] != values.Length)
             throw new InvalidInputException(
-                $"model {version}: output '{output}' cannot be explained, because it does not have one row per request row (shape [{string.Join(", ", tensor.Shape)}] for {values.Length} rows)."
+                $"model {version}: output '{output}' cannot be explained, because it does not have one non-empty row per input row. For {values.Length} input rows, the model returned the shape [{string.Join(", ", tensor.Shape)}]."
             );
         var element = Target ??= Largest(tensor.Datatype, data, width);
         if (element < 0 || element >= width)
             throw new InvalidInputException(
-                $"model {version}: explain.target: expected 0 to {width - 1} for output '{output}', got {element}."
+                $"model {version}: explain.target: expected 0 to {width - 1}, got {element}. The target is an index into each row of the output '{output}'."
             );
         for (var i = 0; i < values.Length; i++)
             values[i] = TensorElement.Number(tensor.Datatype, data, (i * width) + element);

@@ -143,7 +143,7 @@ public sealed class ModelExplainer(
         {
             if (input.Shape[0] != first.Shape[0])
                 throw new InvalidInputException(
-                    $"explain: all inputs must have the same number of rows, got {first.Shape[0]} for '{first.Name}' and {input.Shape[0]} for '{input.Name}'."
+                    $"explain: all inputs must have the same number of rows. The row count is {first.Shape[0]} for input '{first.Name}', but {input.Shape[0]} for input '{input.Name}'."
                 );
         }
         return (int)first.Shape[0];
@@ -177,7 +177,7 @@ public sealed class ModelExplainer(
         return numbers.Exists(o => o.Name == name)
             ? name
             : throw new InvalidInputException(
-                $"model {version}: {key}: expected a numeric output ({string.Join(", ", numbers.Select(o => $"'{o.Name}'"))}), got '{name}'."
+                $"model {version}: {key}: the model has no numeric output named '{name}'. Its numeric outputs are [{string.Join(", ", numbers.Select(o => $"'{o.Name}'"))}]."
             );
     }
 
@@ -186,7 +186,7 @@ public sealed class ModelExplainer(
         var limits = options.Value;
         if (!Enum.IsDefined(explain.Method) || !Enum.IsDefined(explain.Baseline))
             throw new InvalidInputException(
-                "explain: expected the method 'occlusion', 'shapley' or 'shapley-sampling' and the baseline 'mean' or 'zero'."
+                "explain: the method or the baseline is unknown. The method must be 'occlusion', 'shapley' or 'shapley-sampling'. The baseline must be 'mean' or 'zero'."
             );
         if (explain.Samples < 1 || explain.Samples > MaxOrders)
             throw new InvalidInputException(
@@ -202,7 +202,7 @@ public sealed class ModelExplainer(
             : ((long)explain.Samples * (players - 1)) + 2;
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
-                $"explain: {rows} rows of {players} features need {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). Use fewer rows, fewer 'samples', or a larger patch size (the 'patch' setting)."
+                $"explain: explaining {rows} rows with {players} features each takes {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). Use fewer rows, fewer 'samples', or a larger patch size (the 'patch' setting)."
             );
     }
 

@@ -177,7 +177,7 @@ public sealed class ShapExplainer(
         var limit = options.Value.MaxShapEvaluations;
         if (perRow * job.Count > limit)
             throw new InvalidInputException(
-                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. A request is limited to {limit:N0} predictions ({CostOption}), which allows {limit / perRow:N0} rows. This request has {job.Count:N0} rows. Send fewer rows at a time, or use fewer background rows or samples."
+                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. {CostOption} limits a request to {limit:N0} predictions. That limit allows {limit / perRow:N0} rows. This request has {job.Count:N0} rows. Send fewer rows at a time, or use fewer background rows or samples."
             );
         return new SampledShap(problem, inputs => Predict(job, inputs), batchRows).Compute(
             job.Request.Samples,

@@ -42,7 +42,7 @@ public sealed class PipelinePlans(IModelSource source)
                 )
             )
                 throw new UnavailableException(
-                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or point each model's alias back at the version that it pointed at before."
+                    $"Pipeline {version} is no longer compatible with its models: {Text(errors)} Save the pipeline again, or move each model's alias back to its earlier version."
                 );
             plan = plan.WithColumnsOf(record.Signature);
         }
@@ -77,7 +77,7 @@ public sealed class PipelinePlans(IModelSource source)
             var record = await source.FindVersionAsync(version, cancellationToken);
             if (record?.Pipeline is not null)
                 throw new InvalidInputException(
-                    $"{model} is a pipeline, and pipelines cannot be nested; list its steps here instead."
+                    $"{model} is a pipeline, and pipelines cannot be nested. Copy its steps into the outer pipeline instead."
                 );
             return record?.Signature;
         }

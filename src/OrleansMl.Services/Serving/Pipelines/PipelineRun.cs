@@ -194,7 +194,7 @@ internal sealed class PipelineRun(
             return output.Shape.Count > 0 && output.Shape[0] == count
                 ? output
                 : throw new InvalidInputException(
-                    $"{response.Model}@{response.Version} returned '{name}' with shape [{string.Join(", ", output.Shape)}] for {count} rows."
+                    $"{response.Model}@{response.Version} returned the output '{name}' with shape [{string.Join(", ", output.Shape)}]. The first dimension must equal the number of input rows, which is {count}."
                 );
         }
         throw new InvalidInputException(

@@ -79,7 +79,7 @@ internal sealed partial class ServingSilos(
         if (up.Count == 0)
             throw new UnavailableException(
                 but is null
-                    ? $"No silo in the cluster has the role '{SiloRoles.Serve}', which {version} needs; start one and try again."
+                    ? $"No silo in the cluster has the role '{SiloRoles.Serve}', so model version {version} cannot be served. Start a silo with that role and try again."
                     : $"Silo {but.Name} went down during the request to {version}, and no other serving silo is available; try again."
             );
         AskAll(up);
