@@ -112,7 +112,7 @@ public sealed class OrleansMlClientOptions
         {
             if (!endpoint.IsAbsoluteUri || endpoint.Scheme is not ("http" or "https"))
                 throw new InvalidInputException(
-                    $"{nameof(Endpoints)}: '{endpoint}' is not an absolute http or https address, for example http://127.0.0.1:8080."
+                    $"{nameof(Endpoints)}: '{endpoint}' is not an absolute http or https address. Use an address such as http://127.0.0.1:8080."
                 );
         }
         if (!Enum.IsDefined(Discovery))

@@ -91,7 +91,7 @@ internal static class ModelReviewCommands
             var (of, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             if (reference is null)
                 throw new InvalidInputException(
-                    $"'{session.Get(model)}': expected a version, such as {of}@8."
+                    $"'{session.Get(model)}' does not specify a version. Add one, for example {of}@8."
                 );
             Show(session, await act(session, of, reference, session.Get(reason)));
         });

@@ -115,7 +115,7 @@ internal sealed class TableExamples(
         if (isRead && target == output.Output.Name)
             return truth;
         throw new InvalidInputException(
-            $"'{name}' has no column '{target ?? output.Column}' with the ground truth; specify the column with --target."
+            $"The ground-truth column '{target ?? output.Column}' was not found in '{name}'. Specify the correct column with --target."
         );
     }
 }

@@ -191,7 +191,7 @@ internal sealed class RoundWork(
     {
         if (told.Examples < 1)
             throw new ArgumentException(
-                $"{nameof(LocalUpdate.Examples)} must be at least 1, got {told.Examples}.",
+                $"The update's example count ({nameof(LocalUpdate.Examples)}) must be at least 1, got {told.Examples}.",
                 nameof(told)
             );
         if (_plan.Clusters > 1 && Task.Chosen is null)

@@ -312,7 +312,7 @@ public sealed class ModelClient : IModelClient
         // Images of variable size need the tensor form, which gives the shape.
         if (Array.Exists(perImage, d => d < 0) || TensorData.Elements(perImage) != pixels)
             throw new InvalidInputException(
-                $"model '{Name}' takes images of [{string.Join(',', perImage)}] pixels, got {pixels} per image."
+                $"model '{Name}' takes images of shape [{string.Join(',', perImage)}], but each image in the request has {pixels} pixel values."
             );
         return TensorData.UInt8(input.Name, images.Pixels, [images.Count, .. perImage]);
     }

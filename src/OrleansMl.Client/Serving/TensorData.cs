@@ -150,7 +150,7 @@ public static class TensorData
         ArgumentNullException.ThrowIfNull(shape);
         if (shape.Any(d => d < 0) || Elements(shape) != count)
             throw new ArgumentException(
-                $"tensor '{name}' of shape [{string.Join(',', shape)}] can't have {count} elements.",
+                $"tensor '{name}' was given {count} elements, which does not match its shape [{string.Join(',', shape)}].",
                 nameof(shape)
             );
     }

@@ -142,7 +142,8 @@ public sealed class TypedModelTests
     public async Task What_does_not_fit_is_named_with_what_was_expected_and_found()
     {
         await RefusedAsync<Wrong, Anything>(
-            "Wrong.Age is Single (FP32), expected Int64",
+            "Wrong.Age has the type Single (FP32)",
+            "correspond to Int64",
             "age INT64[-1,1]"
         );
         await RefusedAsync<Unknown, Anything>(
@@ -154,7 +155,8 @@ public sealed class TypedModelTests
         await RefusedAsync<Odd, Anything>("Odd.Age is DateTime, which can't be mapped to a tensor");
         await RefusedAsync<Nothing, Anything>("Nothing has no public property");
         await RefusedAsync<Passenger, Elsewhere>(
-            "Elsewhere.Score is Int64 (INT64), expected Single"
+            "Elsewhere.Score has the type Int64 (INT64)",
+            "correspond to Single"
         );
         await RefusedAsync<Passenger, NoOutput>(
             "NoOutput.Probability",

@@ -61,7 +61,7 @@ internal static class DenseLosses
     {
         if (examples.Outputs != outputs.Length)
             throw new ArgumentException(
-                $"The examples have {examples.Outputs} target values each, but the model outputs {outputs.Length}.",
+                $"The examples have {examples.Outputs} target values each, but the model returns {outputs.Length} values per example.",
                 nameof(examples)
             );
         TensorPrimitives.Subtract(outputs, examples.TargetsOf(example), gradient);

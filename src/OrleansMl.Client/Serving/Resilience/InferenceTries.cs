@@ -90,7 +90,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Unavailable,
-                $"{call} reached no endpoint after {Retries.Count(call.Tries)}: {call.LastFailure}. The client skips an endpoint after recent failures, and every endpoint has failed recently.",
+                $"{call} stopped after {Retries.Count(call.Tries)}. Every endpoint has failed recently, so the client is skipping all of them for now. Last error: {call.LastFailure}.",
                 innerException: e
             )
             {

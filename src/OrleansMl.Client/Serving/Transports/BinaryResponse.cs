@@ -42,9 +42,9 @@ internal static class BinaryResponse
                     reader.Skip();
             }
             if (model is null || outputs is null)
-                throw new FormatException("model_name or outputs is missing");
+                throw new FormatException("the response lacks the field 'model_name' or 'outputs'");
             if (tensors.Length > 0)
-                throw new FormatException($"{tensors.Length} bytes remain after the last output");
+                throw new FormatException($"{tensors.Length} extra bytes follow the last output");
             return new InferenceResponse
             {
                 Model = model,
@@ -112,7 +112,7 @@ internal static class BinaryResponse
             return InferenceResponseJson.ReadTensor(name, datatype, [.. shape], json[elements]);
         if (size < 0 || size > tensors.Length || shape is null)
             throw new FormatException(
-                $"output '{name}' should have {size} bytes, got {tensors.Length}"
+                $"the output '{name}' lacks its shape or some of its data. Its declared size is {size} bytes, and the response has {tensors.Length} bytes left."
             );
         var data = tensors[..(int)size];
         tensors = tensors[(int)size..];

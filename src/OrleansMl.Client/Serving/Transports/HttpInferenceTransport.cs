@@ -161,7 +161,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             throw TooLarge();
         if (head > response.Content.Headers.ContentLength)
             throw new FormatException(
-                $"{InferenceRequestContent.HeaderLength} is {head}, expected 0 to {response.Content.Headers.ContentLength} (the body's length)."
+                $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {response.Content.Headers.ContentLength} bytes."
             );
         var json = ArrayPool<byte>.Shared.Rent(head);
         try
@@ -174,7 +174,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             );
             if (got < head)
                 throw new FormatException(
-                    $"{InferenceRequestContent.HeaderLength} is {head}, expected 0 to {got} (the body's length)."
+                    $"The response header {InferenceRequestContent.HeaderLength} declares {head} bytes of JSON, but the body has only {got} bytes."
                 );
             // On their own, the first tensor's elements stand at a multiple of their size.
             var tensors = await ReadAsync(
@@ -203,7 +203,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
             )
                 ? length
                 : throw new FormatException(
-                    $"{InferenceRequestContent.HeaderLength}: expected a length, got '{values.First()}'."
+                    $"The response header {InferenceRequestContent.HeaderLength} must be a number of bytes, got '{values.First()}'."
                 )
             : null;
 

@@ -25,7 +25,7 @@ internal sealed class InputMapping<TRow>
             var tensor = property.Fit(model, model.Inputs, "input", "takes");
             if (!taken.Add(tensor.Name))
                 throw new InvalidInputException(
-                    $"{property.Place} and another property both map to the input '{tensor.Name}' of {name}."
+                    $"Two properties map to the input '{tensor.Name}' of the model {name}. One of them is {property.Place}. Map only one property to each input."
                 );
             columns.Add(
                 (InputColumn<TRow>)

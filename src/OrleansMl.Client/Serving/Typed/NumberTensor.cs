@@ -69,7 +69,7 @@ internal static class NumberTensor
                 : T.CreateSaturating(converted[i]) != values[i];
             if (isLost)
                 throw new InvalidInputException(
-                    $"{ModelText.Of(tensor)}: {values[i]} (element {i}) is not a valid {tensor.Datatype}."
+                    $"The value {values[i]} (element {i}) is not a valid {tensor.Datatype}, the type of the input {ModelText.Of(tensor)}."
                 );
         }
         return MemoryMarshal.AsBytes(converted.AsSpan()).ToArray();

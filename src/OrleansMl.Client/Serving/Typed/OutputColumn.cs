@@ -26,7 +26,7 @@ internal sealed class OutputColumn<TValue>(TypedProperty property) : OutputColum
             || (_value.IsScalar && TensorData.Elements(row) != 1)
         )
             throw new InvalidOperationException(
-                $"{property.Place} expects {property.Datatype}{(_value.IsScalar ? ", one element per row" : "")}, but the model returned the output '{tensor.Name}' as {tensor.Datatype}[{string.Join(',', tensor.Shape)}] for {rows} rows."
+                $"The property {property.Place} expects {rows} rows of {property.Datatype}{(_value.IsScalar ? " with one element per row" : "")}, but the model returned the output '{tensor.Name}' as {tensor.Datatype}[{string.Join(',', tensor.Shape)}]."
             );
         var values = new TValue[rows];
         var at = 0;

@@ -42,7 +42,7 @@ internal sealed class OutputMapping<TRow>
             var tensor =
                 response.Outputs.FirstOrDefault(o => o.Name == name)
                 ?? throw new InvalidOperationException(
-                    $"{property.Place}: '{response.Model}@{response.Version}' returned no output '{name}'."
+                    $"The model '{response.Model}@{response.Version}' returned no output '{name}' for the property {property.Place}."
                 );
             columns[i] = (OutputColumn)
                 Activator.CreateInstance(

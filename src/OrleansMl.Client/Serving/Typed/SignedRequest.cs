@@ -59,13 +59,13 @@ public sealed class SignedRequest
     {
         if (tensor.Shape.Count(d => d < 0) > 1)
             throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} has more than one dynamic dimension: create the tensor with an explicit shape using TensorData."
+                $"The input {ModelText.Of(tensor)} has more than one dynamic dimension, so its shape cannot be inferred. Use TensorData to create a tensor with an explicit shape."
             );
         var known = TensorData.Elements(tensor.Shape.Where(d => d >= 0));
         var open = tensor.Shape.Any(d => d < 0);
         if (known == 0 || count % known != 0 || (!open && count != known))
             throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} can't have {count} elements: expected {(open ? "a multiple of " : "")}{known}."
+                $"The input {ModelText.Of(tensor)} needs {(open ? "a multiple of " : "")}{known} values, got {count}."
             );
         _inputs[tensor.Name] = TensorData.Make(
             tensor.Name,

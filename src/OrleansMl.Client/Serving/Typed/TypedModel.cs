@@ -58,7 +58,7 @@ public sealed class TypedModel<TIn, TOut>
     {
         ArgumentNullException.ThrowIfNull(rows);
         if (rows.Count == 0)
-            throw new InvalidInputException($"'{Name}': expected 1 row or more, got none.");
+            throw new InvalidInputException($"Model '{Name}' needs 1 row or more, got none.");
         var mapping = _mapping ?? await LoadAsync(cancellationToken);
         try
         {

@@ -71,12 +71,12 @@ internal sealed record TypedProperty(
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(
-                $"{Place}: {name} has no {kind} '{Tensor ?? Property.Name}'. The model {verb} {ModelText.Of(tensors)}. Set the property's tensor name with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
+                $"The model {name} has no {kind} '{Tensor ?? Property.Name}' for the property {Place}. The model {verb} {ModelText.Of(tensors)}. Set the property's tensor name with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
             );
         return tensor.Datatype == Datatype
             ? tensor
             : throw new InvalidInputException(
-                $"{Place} is {Property.PropertyType.Name} ({Datatype}), expected {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"}. The property maps to the {kind} {ModelText.Of(tensor)} of {name}."
+                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}). It maps to the {kind} {ModelText.Of(tensor)} of the model {name}, whose elements correspond to {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"}."
             );
     }
 
