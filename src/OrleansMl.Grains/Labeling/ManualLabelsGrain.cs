@@ -30,7 +30,7 @@ internal sealed class ManualLabelsGrain(IManualLabeling labeling) : Grain, IManu
         labeling.SetAsync(
             CallOf(annotator),
             request
-                ?? throw new InvalidInputException("request: expected label changes, got null."),
+                ?? throw new InvalidInputException("The request is null. Send a request that lists the labels to change."),
             cancellationToken
         );
 
@@ -50,6 +50,6 @@ internal sealed class ManualLabelsGrain(IManualLabeling labeling) : Grain, IManu
                 Annotator = name,
             }
             : throw new InvalidInputException(
-                $"annotator: expected 1 to {MaxNameLength} characters, got {annotator?.Length ?? 0}."
+                $"The annotator's name must have 1 to {MaxNameLength} characters, got {annotator?.Length ?? 0}."
             );
 }

@@ -29,7 +29,7 @@ internal static class ModelChecks
 
         if (registration.RegisteredBy.Length > MaxByLength)
             throw new InvalidInputException(
-                $"registeredBy: expected at most {MaxByLength} characters, got {registration.RegisteredBy.Length}."
+                $"The field 'registeredBy' can have at most {MaxByLength} characters, got {registration.RegisteredBy.Length}."
             );
 
         var bytes = JsonSerializer.SerializeToUtf8Bytes(registration, ContractsJson.Options).Length;
@@ -46,7 +46,7 @@ internal static class ModelChecks
     {
         if (!ResourceName.IsValid(name))
             throw new InvalidInputException(
-                $"'{name}' is not a model name: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{name}' is not a model name: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
     }
 

@@ -29,7 +29,7 @@ internal sealed partial class ModelGrain
         var from = FindAlias(state.Aliases, move.Alias);
         if (move.Expected is { } expected && expected != (from ?? 0))
             throw new ConflictException(
-                $"Alias '{move.Alias}' of model '{Name}' was expected to point to {(expected == 0 ? "no version" : $"version {expected}")}, but points to {(from is null ? "no version" : $"version {from}")}; check the model's current aliases and try again."
+                $"The request expected alias '{move.Alias}' of model '{Name}' to point to {(expected == 0 ? "no version" : $"version {expected}")}, but the alias points to {(from is null ? "no version" : $"version {from}")}. Check the model's current aliases and try again."
             );
         CheckAliasLimit(move.Version is null ? null : move.Alias);
         if (move.Alias == PromotionPolicy.ChampionAlias)

@@ -33,7 +33,7 @@ internal sealed class ModelVersionGrain(
     {
         if (version.Id.ToString() != this.GetPrimaryKeyString())
             throw new InvalidInputException(
-                $"expected the record of model version {this.GetPrimaryKeyString()}, got the record of {version.Id}."
+                $"Model version {this.GetPrimaryKeyString()} cannot be created: the supplied record describes a different version, {version.Id}."
             );
 
         if (_state.Current.Version is { } existing)

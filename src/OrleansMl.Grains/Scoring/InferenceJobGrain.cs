@@ -145,7 +145,7 @@ internal sealed class InferenceJobGrain(
         var done = InferenceJobState.RowsOf(State.Chunks);
         if (done != State.Spec!.Rows)
             throw new InvalidInputException(
-                $"job '{Id}': the job has {State.Spec.Rows} rows, but {done} were processed."
+                $"job '{Id}': the job has {State.Spec.Rows} rows, but its result covers {done} rows."
             );
 
         var step = ParseStep(result)!;

@@ -24,7 +24,7 @@ internal static class ScoringSpecs
     {
         if (!ResourceName.IsValid(id))
             throw new InvalidInputException(
-                $"'{id}' is not a valid job id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{id}' is not a valid job id: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
 
         if (spec.Request is null == spec.Dataset is null)
@@ -37,25 +37,25 @@ internal static class ScoringSpecs
             );
         if (spec.Split is not null && !DatasetSplits.Names.Contains(spec.Split))
             throw new InvalidInputException(
-                $"job '{id}': split: expected train, validation or test, got '{spec.Split}'."
+                $"job '{id}': 'split' must be train, validation or test, got '{spec.Split}'."
             );
         if (spec.Output is not null && !ResourceName.IsValid(spec.Output))
             throw new InvalidInputException(
-                $"job '{id}': output: '{spec.Output}' is not a valid dataset name."
+                $"job '{id}': the output '{spec.Output}' is not a valid dataset name."
             );
 
         if (spec.ChunkRows is < 1 or > MaxChunkRows)
             throw new InvalidInputException(
-                $"job '{id}': chunkRows: expected 1 to {MaxChunkRows}, got {spec.ChunkRows}."
+                $"job '{id}': 'chunkRows' must be from 1 to {MaxChunkRows}, got {spec.ChunkRows}."
             );
         if (spec.Rows < 1 || spec.Rows / spec.ChunkRows >= maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': expected 1 to {maxChunks} chunks. The job's {spec.Rows} rows do not fit that range at {spec.ChunkRows} rows per chunk; use a larger chunk size."
+                $"job '{id}': the job has {spec.Rows} rows, split into chunks of {spec.ChunkRows} rows. A job needs at least one row and is limited to {maxChunks} chunks. To get fewer chunks, use a larger chunk size."
             );
 
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))
             throw new InvalidInputException(
-                $"job '{id}': keepFor: expected 1 minute to 3,650 days, got {spec.KeepFor}."
+                $"job '{id}': 'keepFor' must be from 1 minute to 3,650 days, got {spec.KeepFor}."
             );
         if (spec.Prefix.Length > MaxPrefixLength || spec.SubmittedBy.Length > MaxSubmitterLength)
             throw new InvalidInputException(

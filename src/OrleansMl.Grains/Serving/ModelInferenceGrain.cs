@@ -26,7 +26,7 @@ internal sealed class ModelInferenceGrain(ModelPredictor models, ModelSignatures
     {
         if (key?.Length > MaxKeyLength)
             throw new InvalidInputException(
-                $"key: expected at most {MaxKeyLength} characters, got {key.Length}."
+                $"The request's key has {key.Length} characters, but the limit is {MaxKeyLength}."
             );
         return await models.PredictAsync(Call(reference, key), request, cancellationToken);
     }

@@ -18,7 +18,7 @@ internal static class RunSpecs
     {
         if (!ResourceName.IsValid(run))
             throw new InvalidInputException(
-                $"'{run}' is not a valid run id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{run}' is not a valid run id: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
 
         Require(

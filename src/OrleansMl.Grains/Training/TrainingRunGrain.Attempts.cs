@@ -153,7 +153,7 @@ internal sealed partial class TrainingRunGrain
         )!;
         if (checkpoint.Step < 1 || checkpoint.Bytes < 1)
             throw new InvalidInputException(
-                $"run '{Id}': a checkpoint's step and size must both be at least 1, got step {checkpoint.Step}, {checkpoint.Bytes} bytes."
+                $"run '{Id}': a checkpoint's step and size must both be at least 1, but the step is {checkpoint.Step} and the size is {checkpoint.Bytes} bytes."
             );
         if (
             State.Checkpoints.Any(kept =>

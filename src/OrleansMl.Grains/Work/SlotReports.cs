@@ -14,7 +14,7 @@ internal static class SlotReports
     {
         if (string.IsNullOrWhiteSpace(report.Silo) || report.Silo.Contains('/'))
             throw new InvalidInputException(
-                $"slots report: expected a silo name without '/', got '{report.Silo}'."
+                $"A slot report has the invalid silo name '{report.Silo}'. The name must not be blank or contain '/'."
             );
 
         var slots = report.Slots.Concat(report.UnavailableSlots).Concat(report.WorkSlots).ToList();

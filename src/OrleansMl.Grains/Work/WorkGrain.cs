@@ -335,7 +335,7 @@ internal sealed partial class WorkGrain(
     {
         if (!ResourceName.IsValid(Id))
             throw new InvalidInputException(
-                $"'{Id}' is not a valid task id: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit."
+                $"'{Id}' is not a valid task id: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
         var kind = WorkKind.Find(kinds, spec.Kind, ChangeNotes.IsClients);
         kind.Check(spec.Document);

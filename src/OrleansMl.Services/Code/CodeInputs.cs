@@ -178,7 +178,7 @@ public sealed class CodeInputs(
     private static ZipArchiveEntry RequireEntry(ZipArchive archive, string entry) =>
         archive.GetEntry(entry)
         ?? throw new InvalidInputException(
-            $"entry: the code has no file '{entry}'. Its files include: {string.Join(", ", archive.Entries.Take(MaxFilesNamed).Select(file => file.FullName))}."
+            $"entry: the file '{entry}' was not found in the submitted code. The submitted files include: {string.Join(", ", archive.Entries.Take(MaxFilesNamed).Select(file => file.FullName))}."
         );
 
     private async Task<ZipArchive> OpenAsync(string code, CancellationToken cancellationToken)

@@ -72,11 +72,11 @@ internal sealed class CodeNodeFactory(
         var maxTime = TimeSpan.FromSeconds(options.MaxSeconds);
         if (launch.Timeout > maxTime)
             throw new InvalidInputException(
-                $"timeout: expected at most {DurationText.Format(maxTime)} (Code:MaxSeconds of silo {silo.Name}), got {DurationText.Format(launch.Timeout.Value)}."
+                $"timeout: expected at most {DurationText.Format(maxTime)}, got {DurationText.Format(launch.Timeout.Value)}. Silo {silo.Name} sets this limit with the option Code:MaxSeconds."
             );
         if (launch.Memory > silo.MemoryBytes)
             throw new InvalidInputException(
-                $"memory: expected at most {ByteSize.Format(silo.MemoryBytes)} (Code:MaxMemoryBytes of silo {silo.Name}), got {ByteSize.Format(launch.Memory.Value)}. To run on a silo with more memory, select that silo with the 'labels' setting."
+                $"memory: expected at most {ByteSize.Format(silo.MemoryBytes)}, got {ByteSize.Format(launch.Memory.Value)}. Silo {silo.Name} sets this limit with the option Code:MaxMemoryBytes. To run on a silo with more memory, select that silo with the 'labels' setting."
             );
 
         return new CodeLimits(

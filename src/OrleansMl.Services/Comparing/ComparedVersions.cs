@@ -50,7 +50,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
             return found;
         if (dataset is null)
             throw new InvalidInputException(
-                $"dataset: {model} was not trained in this cluster, so its dataset is unknown. Specify a dataset."
+                $"dataset: the model {model} was not trained in this cluster, so its dataset is unknown. Specify a dataset."
             );
 
         var (models, named) = await LoadAsync(found, cancellationToken);

@@ -61,7 +61,7 @@ public sealed class FeatureReading
                 parts[i] = keys.TryGetValue(names[i], out var text)
                     ? text
                     : throw new InvalidInputException(
-                        $"Key '{names[i]}' of feature view {view.Published.Id} is missing from the request; got {string.Join(", ", keys.Keys.Select(key => $"'{key}'").DefaultIfEmpty("no keys"))}."
+                        $"Key '{names[i]}' of feature view {view.Published.Id} is missing from the request. The request contains {string.Join(", ", keys.Keys.Select(key => $"'{key}'").DefaultIfEmpty("no keys"))}."
                     );
             var (status, time) = view.Read(parts, at, asked, ref placed);
             tell?.Invoke(placed.From, asked.Length, status, time);

@@ -77,7 +77,7 @@ public sealed partial class FeatureStore(
         (features ?? [null]).Select(feature =>
             feature?.Split(':')[0]
             ?? throw new InvalidInputException(
-                "features: expected a list of strings such as 'carriers:late_share', got null."
+                "features: expected a list of strings such as 'carriers:late_share', but the list or one of its entries is null."
             )
         );
 

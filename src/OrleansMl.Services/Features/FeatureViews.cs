@@ -46,7 +46,7 @@ public sealed class FeatureViews(
         {
             if (of.Id.Split('@')[0] == name)
                 throw new InvalidInputException(
-                    $"view: circular reference: {met.Of!.Id} is derived from '{name}'."
+                    $"view: using {met.Of!.Id} as the source of '{name}' would create a circular reference. Choose a source that does not depend on '{name}'."
                 );
         }
         return met;
@@ -71,7 +71,7 @@ public sealed class FeatureViews(
         IReadOnlyList<string> keys = ask.Keys.Count > 0 ? ask.Keys : view.Keys;
         if (keys.Count != view.Keys.Count)
             throw new InvalidInputException(
-                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join has a different number of key columns. The join's key columns are: {string.Join(", ", keys)}."
+                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join specifies these key columns: {string.Join(", ", keys)}. The join needs exactly one column per key of the view."
             );
         foreach (var key in keys)
         {
@@ -382,7 +382,7 @@ public sealed class FeatureViews(
     {
         if (of.Model is not null)
             throw new InvalidInputException(
-                $"view: {of.Id} contains model predictions and cannot be the source of a derived view. Use the model itself as the source. Alternatively, derive from a view that reads a dataset or topic."
+                $"view: the feature view {of.Id} contains model predictions, so it cannot be the source of a derived view. Use the model itself as the source. Alternatively, derive from a view that reads a dataset or topic."
             );
         IReadOnlyList<DatasetColumn> schema =
         [
@@ -397,7 +397,7 @@ public sealed class FeatureViews(
                 || feature.Gap is not null
             )
                 throw new InvalidInputException(
-                    $"features: '{feature.Name}' cannot have an aggregation, window or gap in a derived view; define it in source view {of.Id}."
+                    $"features: the feature '{feature.Name}' is in a derived view, so it cannot have an aggregation, window or gap. Define the feature in the source view {of.Id} instead."
                 );
             expressions.Add(
                 schema.FirstOrDefault(column => column.Name == feature.Value) is { } column

@@ -171,7 +171,7 @@ public sealed class TrainingSetWork(
             var view = await views.FindAsync(ask, pins, cancellationToken);
             if (document.Time is null && view.IsTimed)
                 throw new InvalidInputException(
-                    $"time: specify the timestamp column of {rows.Id}, because the features of {view.Id} change over time."
+                    $"time: this setting is required, because the features of {view.Id} change over time. Set it to the timestamp column of {rows.Id}."
                 );
             var columns = FeatureViews.Added(ask, view, rows, document.Time);
             if (columns.FirstOrDefault(column => !names.Add(column.Name)) is { } twice)

@@ -38,7 +38,7 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
             serving.SetAsync(Change("p2") with { Expected = 0 }, GrainCluster.Cancel)
         );
 
-        Assert.Contains("revision 1, expected 0", refused.Message);
+        Assert.Contains("revision 1, but the request expected revision 0", refused.Message);
         Assert.Equal(1, (await serving.GetAsync(GrainCluster.Cancel)).Revision);
     }
 

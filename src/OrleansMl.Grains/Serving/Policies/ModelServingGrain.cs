@@ -105,7 +105,7 @@ internal sealed partial class ModelServingGrain(
         current = _state.Current;
         if (change.Expected is { } expected && expected != current.Revision)
             throw new ConflictException(
-                $"The serving policy of model '{Model}' has revision {current.Revision}, expected {expected}. Reload the policy and reapply your change."
+                $"The serving policy of model '{Model}' has revision {current.Revision}, but the request expected revision {expected}. Reload the policy and reapply your change."
             );
 
         var next = current with

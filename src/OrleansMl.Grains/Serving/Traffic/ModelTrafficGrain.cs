@@ -207,7 +207,7 @@ internal sealed partial class ModelTrafficGrain(
         }
         if (first == second)
             throw new InvalidInputException(
-                $"baseline and candidate: expected two different versions, got {first} twice."
+                $"The baseline and the candidate are both version {first}. Choose two different versions to compare."
             );
 
         return new VersionComparison
