@@ -58,7 +58,7 @@ internal static class ImportedSignature
         // The graph's own names in another order would swap the classes.
         if (given.Count != own.Count || own.ToHashSet().SetEquals(given))
             throw new InvalidInputException(
-                $"label: the model's classes are {ImportedColumns.Quote(own)}; got {ImportedColumns.Quote(given)}. Omit the labels to keep the model's class names. To rename the classes, give one new name per class, in the same order."
+                $"You passed the labels {ImportedColumns.Quote(given)}, but the model's classes are {ImportedColumns.Quote(own)}. Omit the labels to keep the model's class names. To rename the classes, give one new name per class, in the same order."
             );
         return signature with { ClassLabels = Distinct(given), ClassValues = own };
     }
@@ -83,7 +83,7 @@ internal static class ImportedSignature
             )
         )
             throw new InvalidInputException(
-                $"label: {labels} class labels were given, but no output of the model has {labels} columns. The model's outputs are {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
+                $"You passed {labels} class labels, but no output of the model has {labels} columns. The model's outputs are {string.Join(", ", signature.Outputs.Select(output => $"'{output.Name}' [{string.Join(", ", output.Shape)}]"))}."
             );
     }
 
@@ -93,13 +93,13 @@ internal static class ImportedSignature
         {
             if (!CanMiss(found))
                 throw new InvalidInputException(
-                    $"missing: the input '{name}' has the type {found.Datatype}, which cannot represent missing values. Missing values require FP16, BF16, FP32 or FP64 (sent as NaN), or BYTES (sent as an empty string)."
+                    $"The option 'missing' lists the input '{name}', but its type {found.Datatype} cannot represent missing values. FP16, BF16, FP32 and FP64 represent them as NaN, and BYTES as an empty string."
                 );
         }
         else if (name != All)
         {
             throw new InvalidInputException(
-                $"missing: the model has no input '{name}'; expected 'all' or one of {string.Join(", ", signature.Inputs.Select(input => $"'{input.Name}'"))}."
+                $"The option 'missing' lists '{name}', but the model has no such input. Use 'all' or one of {string.Join(", ", signature.Inputs.Select(input => $"'{input.Name}'"))}."
             );
         }
     }

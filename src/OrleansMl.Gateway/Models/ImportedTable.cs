@@ -79,7 +79,7 @@ internal static class ImportedTable
     private static long WidthOf(TensorSignature input) =>
         ImportedColumns.WidthOf(input)
         ?? throw new InvalidInputException(
-            $"columns: the input '{input.Name}' has the shape [{string.Join(", ", input.Shape)}]; expected [N] or [N, k]. The batch dimension N must be dynamic or have size 1."
+            $"columns: the input '{input.Name}' cannot take table columns, because its shape is [{string.Join(", ", input.Shape)}]. Expected [N] for one column or [N, k] for k columns. The batch dimension N must be dynamic or have size 1."
         );
 
     private static IEnumerable<TensorSignature> Assign(

@@ -185,7 +185,7 @@ internal static class JobEndpoints
                     $"Job '{id}' scored a dataset. Predictions for a dataset cannot be downloaded as one file. The result is stored as {(job.ResultDataset is { } dataset ? $"dataset {dataset}" : $"{job.Chunks.Count} parts")}."
                 )
                 : new ConflictException(
-                    $"Job '{id}' is {CatalogPages.Status(job.Phase.ToString())}{(job.Error is null ? "" : $": {job.Error}")}; it has no result{(job.Phase is InferenceJobPhase.Expired ? " any more" : "")}."
+                    $"Job '{id}' has no result{(job.Phase is InferenceJobPhase.Expired ? " any more" : "")}. Its status is '{CatalogPages.Status(job.Phase.ToString())}'.{(job.Error is null ? "" : $" Error: {job.Error}")}"
                 );
         using var file = await artifacts.AcquireAsync(result, context.RequestAborted);
         var tensors = TensorFile.Read(

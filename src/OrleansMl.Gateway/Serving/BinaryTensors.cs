@@ -24,7 +24,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
         var element =
             TensorDatatypes.SizeOf(datatype)
             ?? throw new InvalidInputException(
-                $"input '{name}': expected a datatype of {TensorElements.AllNames}, or BF16 in binary, got '{datatype}'."
+                $"input '{name}': the datatype '{datatype}' is not supported. Use {TensorElements.AllNames}. Binary inputs can also use BF16."
             );
         return element <= 1 || IsAligned(data, element) ? data : Copy(data);
     }
@@ -35,7 +35,7 @@ internal sealed class BinaryTensors(ReadOnlyMemory<byte> bytes, TensorMemory mem
     {
         if (_rest.Length > 0)
             throw new InvalidInputException(
-                $"{_rest.Length} bytes after the request's JSON header do not belong to any tensor. Each binary input must declare its size in the parameter binary_data_size."
+                $"The request body ends with {_rest.Length} bytes that belong to no tensor. Each binary input must declare its size in the parameter binary_data_size."
             );
     }
 

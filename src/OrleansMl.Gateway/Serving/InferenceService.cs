@@ -73,7 +73,7 @@ internal sealed class InferenceService(
                 await LeaveSocketThread();
             if (head > body.Length)
                 throw new InvalidInputException(
-                    $"{InferenceResponder.HeaderLength}: expected 0 to {body.Length} (the length of the body), got {head}."
+                    $"The header {InferenceResponder.HeaderLength} specifies {head} bytes of JSON, but the whole body has only {body.Length} bytes."
                 );
             var json = body[..(head ?? body.Length)];
             if (head != 0)

@@ -121,7 +121,7 @@ internal static class DatasetChecks
         var bytes = JsonSerializer.SerializeToUtf8Bytes(manifest, ContractsJson.Options).Length;
         if (bytes > maxBytes)
             throw new InvalidInputException(
-                $"dataset {manifest.Id}: expected a manifest of at most {maxBytes} bytes as JSON, got {bytes}. The manifest lists the dataset's columns and data files. Import fewer columns, or re-import the whole dataset to merge its data files."
+                $"dataset {manifest.Id}: the manifest, which lists the columns and data files, is too large. Its JSON takes {bytes} bytes, and the limit is {maxBytes} bytes. Import fewer columns, or re-import the whole dataset to merge its data files."
             );
     }
 

@@ -162,7 +162,7 @@ internal sealed class DatasetImportGrain(
         var (chunks, limit) = (files.Sum(file => file.Chunks.Count), limits.Value.MaxImportChunks);
         if (chunks > limit)
             throw new InvalidInputException(
-                $"files: expected at most {limit} chunks ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxImportChunks)}), got {chunks}. Use larger chunks, import part of the data and append the rest, or import over HTTP."
+                $"The files were uploaded in {chunks} chunks, but the limit is {limit} ({DatasetOptions.Section}:{nameof(DatasetOptions.MaxImportChunks)}). Use larger chunks, or import over HTTP. You can also import part of the data and append the rest."
             );
     }
 

@@ -167,7 +167,7 @@ internal sealed class FlowGrain(
                     request.Of
                     ?? State.Job
                     ?? throw new InvalidInputException(
-                        $"from: flow '{Name}' has not run yet, so it cannot start at step '{from}'. Run the whole flow first, so that the earlier steps have results to reuse."
+                        $"Flow '{Name}' has not run yet, so it cannot start at step '{from}'. Run the whole flow first, so that the earlier steps have results to reuse."
                     ),
             };
         }
@@ -188,7 +188,7 @@ internal sealed class FlowGrain(
         await AuthorizeCodeAsync(Plan, cancellationToken);
         if (backfill.Parallel is < 1 or > MaxParallel)
             throw new InvalidInputException(
-                $"parallel: expected 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
+                $"The backfill option 'parallel' must be 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
             );
 
         if (backfill.Dataset is not null)
@@ -199,7 +199,7 @@ internal sealed class FlowGrain(
             : GetBackfillTimes(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
-                $"backfill: the range must contain 1 to {BackfillDocument.MostRuns} dataset versions or scheduled run times, but it contains {(found.Count == 0 ? "none" : "more")}."
+                $"The backfill range must contain 1 to {BackfillDocument.MostRuns} dataset versions or scheduled run times, but it contains {(found.Count == 0 ? "none" : "more")}."
             );
 
         List<BackfillTrigger> runs =
@@ -440,8 +440,8 @@ internal sealed class FlowGrain(
         if (Timetable is not { } timetable || backfill.From is not { } from)
             throw new InvalidInputException(
                 Timetable is null
-                    ? $"backfill: flow '{Name}' has no schedule; to backfill dataset versions instead, specify a dataset."
-                    : "from: specify the start time of the backfill."
+                    ? $"Flow '{Name}' has no schedule, so there are no scheduled runs to backfill. To backfill dataset versions instead, specify a dataset."
+                    : "The backfill needs a start time. Specify it in the option 'from'."
             );
 
         return

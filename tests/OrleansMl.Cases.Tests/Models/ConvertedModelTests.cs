@@ -75,7 +75,7 @@ public sealed class ConvertedModelTests(CasesSilo silo)
     }
 
     [Theory]
-    [InlineData("expected 2 names", "--columns", "km,kg,late")]
+    [InlineData("expected 2 column names", "--columns", "km,kg,late")]
     [InlineData("'km' is listed twice", "--columns", "km,km")]
     [InlineData("one of the model's input columns", "--columns", "km,kg", "--target", "kg")]
     [InlineData("the model's classes are '0', '1'", "--labels", "1,0")]

@@ -29,7 +29,7 @@ internal static class TypedContents
             ?? throw new InvalidInputException(
                 datatype is "FP16" or "BF16"
                     ? $"input '{name}': {datatype} cannot be sent as typed contents; use raw_input_contents."
-                    : $"input '{name}': expected a datatype of {TensorElements.AllNames}, got '{datatype}'. BF16 is also accepted, but only in raw_input_contents."
+                    : $"input '{name}': the datatype '{datatype}' is not supported. Use {TensorElements.AllNames}. BF16 is also accepted, but only in raw_input_contents."
             );
         foreach (var (other, count) in Counts(contents))
         {

@@ -160,7 +160,7 @@ internal sealed class InstanceTable
             {
                 var reason = TensorElements.NoMissing(_inputs[i].Signature.Datatype);
                 throw new InvalidInputException(
-                    $"{InstanceReader.Instances}[{index}]: '{NameOf(i)}' is missing; expected {Names()}. {char.ToUpperInvariant(reason[0])}{reason[1..]}."
+                    $"{InstanceReader.Instances}[{index}]: the input '{NameOf(i)}' is missing. {char.ToUpperInvariant(reason[0])}{reason[1..]}. The model's inputs are {Names()}."
                 );
             }
         }

@@ -139,7 +139,7 @@ internal static class TensorElements
                 { AllowsMissing: false } input
             )
                 throw new InvalidInputException(
-                    $"input '{tensor}': expected {Describe(datatype)} values, got null at element {index}; {(input.Dimensions is null ? NoMissing(datatype) : $"the model was imported without missing-value support for this input; if it accepts missing values, import it with missing: {tensor}")}."
+                    $"input '{tensor}': expected {Describe(datatype)} values, got null at element {index}; {(input.Dimensions is null ? NoMissing(datatype) : $"the model was imported without missing-value support for this input. If the model can handle missing values, import it again with --missing {tensor}")}."
                 );
         }
     }

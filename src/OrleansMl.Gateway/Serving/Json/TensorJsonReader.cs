@@ -38,7 +38,7 @@ internal ref struct TensorJsonReader
             ?? throw new InvalidInputException(
                 datatype == "BF16"
                     ? $"input '{name}': datatype BF16 cannot be sent as JSON; send it as binary data, with binary_data_size."
-                    : $"input '{name}': expected a datatype of {TensorElements.AllNames}, got '{datatype}'."
+                    : $"input '{name}': the datatype '{datatype}' is not supported. Use {TensorElements.AllNames}."
             );
         _expected = 1;
         foreach (var dimension in shape)

@@ -55,11 +55,11 @@ internal sealed class IssuerKeyReader : IDisposable
         var address = Text(document.RootElement, "jwks_uri");
         if (!JwtIssuerOptions.IsTrusted(address))
             throw new InvalidDataException(
-                $"{discovery}: jwks_uri: expected an https address, or http on loopback, got '{address}'."
+                $"The discovery document {discovery} sets jwks_uri to '{address}'. Expected an https address; http is allowed only for loopback addresses."
             );
         if (!IsLoopback(issuer.Authority) && IsLoopback(address))
             throw new InvalidDataException(
-                $"{discovery}: jwks_uri: '{address}' is a loopback address, which is not allowed for a remote identity provider."
+                $"The discovery document {discovery} sets jwks_uri to the loopback address '{address}'. A remote identity provider cannot use a loopback address."
             );
         return await _http.GetStringAsync(address, cancellationToken);
     }

@@ -85,7 +85,7 @@ internal static class FederatedSpecs
         var minRounds = state.Succeeded + (isAggregating ? 2 : 1);
         if (next.Stop.Rounds < minRounds)
             throw new InvalidInputException(
-                $"federated job '{now.Name}', stop.rounds: expected at least {minRounds} (rounds completed: {state.Succeeded}), got {next.Stop.Rounds}. To end the job now, cancel it."
+                $"federated job '{now.Name}', stop.rounds: expected at least {minRounds}, got {next.Stop.Rounds}. The job has already completed {state.Succeeded} of its rounds. To end the job now, cancel it."
             );
 
         void RequireUnchanged<T>(string key, T was, T wanted)
