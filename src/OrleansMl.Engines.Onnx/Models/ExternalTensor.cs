@@ -73,7 +73,7 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
         long.TryParse(value, NumberStyles.None, null, out var number)
             ? number
             : throw new InvalidDataException(
-                $"a tensor's external data {key} is '{value}', expected a number"
+                $"the field '{key}' of a tensor's external data must be a non-negative integer, got '{value}'"
             );
 
     private static long Size(string name, ulong type, List<long> dimensions)

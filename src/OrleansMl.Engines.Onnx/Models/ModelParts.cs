@@ -87,7 +87,7 @@ internal sealed class ModelParts
             var length = new FileInfo(file.Path).Length;
             if (tensor.Offset > length || tensor.Length > length - tensor.Offset)
                 throw new InvalidInputException(
-                    $"{file.Name} has {length:N0} bytes, but the tensor '{tensor.Name}' of {_model.Name} needs {tensor.Length:N0} bytes at offset {tensor.Offset:N0}; the file is truncated or belongs to another model."
+                    $"{file.Name} is truncated or does not belong to {_model.Name}. The tensor '{tensor.Name}' needs {tensor.Length:N0} bytes at offset {tensor.Offset:N0}, but the file has only {length:N0} bytes."
                 );
         }
     }

@@ -122,7 +122,7 @@ internal sealed class OnnxInferenceSession(
         }
         if (inputs.Count != _required && !AreKnown(inputs))
             throw new InvalidInputException(
-                $"expected the {signature.Inputs.Count} inputs {string.Join(", ", signature.Inputs.Select(t => $"'{t.Name}'"))}, got {inputs.Count} tensors."
+                $"the request has an unknown or repeated input. It has {inputs.Count} input(s), and the model accepts {signature.Inputs.Count}: {string.Join(", ", signature.Inputs.Select(t => $"'{t.Name}'"))}."
             );
         if (ReferenceEquals(outputs, _outputs))
             return;

@@ -43,7 +43,7 @@ internal static class OnnxTensors
         var expected = checked(elements * TensorDatatypes.SizeOf(tensor.Datatype)!.Value);
         if (tensor.Data.Length != expected)
             throw new InvalidInputException(
-                $"input '{tensor.Name}': expected {expected} bytes for {tensor.Datatype} of [{string.Join(", ", tensor.Shape)}], got {tensor.Data.Length}."
+                $"input '{tensor.Name}': expected {expected} bytes for {tensor.Datatype} elements of shape [{string.Join(", ", tensor.Shape)}], got {tensor.Data.Length}."
             );
         if (
             type is TensorElementType.Bool

@@ -118,7 +118,7 @@ internal sealed class TableLoader(
             throw new InvalidInputException(
                 choice is { New: 0 }
                     ? $"None of the rows added to {dataset.Id} is in the training split. Append more rows, or train on all rows by removing 'rows: new' from the configuration."
-                    : $"No training row of {dataset.Id} has a value for every output: {string.Join(", ", plan.Heads.Select(head => $"'{head.Column}'"))}."
+                    : $"Training needs rows with a value in every target column, but the training split of {dataset.Id} has no such row. Target columns: {string.Join(", ", plan.Heads.Select(head => $"'{head.Column}'"))}."
             );
         var replayed = continuation?.Replay > 0 && filled[3].Rows > 0;
         return new TrainingTables(

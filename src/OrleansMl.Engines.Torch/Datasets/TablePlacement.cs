@@ -56,7 +56,7 @@ internal sealed class TablePlacement(
 
         if (plan.CrossValidation is not null)
             throw new InvalidInputException(
-                $"{size}, which is too large for cross-validation. Cross-validation and hyperparameter searches keep all rows in memory. The rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
+                $"{size}. That is too large for cross-validation and hyperparameter searches, which keep all rows in memory. The rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(

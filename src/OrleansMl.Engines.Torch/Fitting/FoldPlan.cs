@@ -76,7 +76,7 @@ internal sealed class FoldPlan
             Assign(config, table, order, duplicates: null)
             ?? throw new InvalidInputException(
                 config is { Time: not null, Group: null }
-                    ? $"cross_validation: column '{config.Time}' has too few distinct times for {config.Folds} folds; expected at least {config.Folds + 1}. Use fewer folds."
+                    ? $"cross_validation: column '{config.Time}' has too few distinct times. {config.Folds} folds need at least {config.Folds + 1} distinct times. Use fewer folds."
                     : $"cross_validation: column '{config.Group}' has too few distinct values for {config.Folds} folds. Use fewer folds."
             );
         return new FoldPlan(folds, config, notes);

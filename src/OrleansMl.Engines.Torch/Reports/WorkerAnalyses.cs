@@ -18,7 +18,7 @@ internal static class WorkerAnalyses
     {
         if (!All().TryGetValue(analysis.Name, out var run))
             throw new InvalidInputException(
-                $"This worker has no analysis '{analysis.Name}'. Install the same release on all silos."
+                $"This worker does not support the analysis '{analysis.Name}'. Install the same release on all silos."
             );
 
         using var request = File.OpenRead(analysis.RequestPath);

@@ -85,7 +85,7 @@ internal sealed class ExperimentReader(HttpContext context)
     {
         if (query.Runs.Count > MaxNamedRuns)
             throw new InvalidInputException(
-                $"run: expected at most {MaxNamedRuns} runs, got {query.Runs.Count}. To compare more runs, use a filter instead."
+                $"The parameter 'run' can name at most {MaxNamedRuns} runs, got {query.Runs.Count}. To compare more runs, use a filter instead."
             );
         if (
             query.Runs.Count > 0

@@ -191,7 +191,7 @@ internal static class FeastEndpoint
             await context.Grain<IFeatureViewGrain>(name).GetAsync(null, context.RequestAborted)
                 is null
             ? throw new NotFoundException(
-                $"feature_service: '{service}' is neither a feature view nor a model trained with feature views."
+                $"The field 'feature_service' names '{service}', which is neither a feature view nor a model trained with feature views."
             )
             : [service];
     }

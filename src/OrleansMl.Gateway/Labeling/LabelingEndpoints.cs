@@ -95,7 +95,7 @@ internal static class LabelingEndpoints
         var version = QueryReading.OptionalInteger(context.Request, "version", 1, int.MaxValue);
         return await Grain(labeling, context).GetAsync(version, context.RequestAborted)
             ?? throw new NotFoundException(
-                $"Labeling '{labeling}{(version is null ? "" : $"@{version}")}' was not found."
+                $"The labeling '{labeling}{(version is null ? "" : $"@{version}")}' was not found."
             );
     }
 

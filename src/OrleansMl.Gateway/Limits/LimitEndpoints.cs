@@ -114,7 +114,7 @@ internal static class LimitEndpoints
                 context
             )
             : throw new NotFoundException(
-                $"'{Caller.Name(context)}' has no limits, so its usage is not tracked."
+                $"The caller '{Caller.Name(context)}' has no limits, so its usage is not tracked."
             );
 
     private static async Task<UsageAnswer> OfModelAsync(string model, HttpContext context)

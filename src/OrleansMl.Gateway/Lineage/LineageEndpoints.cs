@@ -108,7 +108,7 @@ internal static class LineageEndpoints
         return (await GetLabelingAsync(labeling, context))
                 .Functions.FirstOrDefault(each => each.Name == function)
                 ?.Id
-            ?? throw new NotFoundException($"Labeling '{labeling}' has no function '{function}'.");
+            ?? throw new NotFoundException($"The labeling '{labeling}' has no function '{function}'.");
     }
 
     private static async Task<LabelingSnapshot> GetLabelingAsync(
@@ -118,7 +118,7 @@ internal static class LineageEndpoints
         await context
             .Grain<ILabelingGrain>(QueryReading.Name(name, "labeling"))
             .GetAsync(version: null, context.RequestAborted)
-        ?? throw new NotFoundException($"Labeling '{name}' was not found.");
+        ?? throw new NotFoundException($"The labeling '{name}' was not found.");
 
     private static async Task<ModelVersionId> FindModelAsync(string text, HttpContext context)
     {

@@ -163,7 +163,7 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
             (
                 """{"feature_service":"feast-none","entities":{"driver_id":[1]}}""",
                 HttpStatusCode.NotFound,
-                "feature_service: expected"
+                "is neither a feature view nor a model"
             ),
         ];
 

@@ -122,7 +122,7 @@ public sealed class CsvImportTests : IDisposable
     )]
     [InlineData(
         "a,b,a\n1,2,3\n",
-        "t.csv, line 1: expected unique names in the header, got 'a' for columns 1 and 3."
+        "t.csv, line 1: columns 1 and 3 are both named 'a'. Column names must be unique."
     )]
     [InlineData("", "t.csv: expected a header line with the column names, got an empty file.")]
     [InlineData("\n\n", "t.csv: expected a header line with the column names, got an empty file.")]
@@ -215,7 +215,7 @@ public sealed class CsvImportTests : IDisposable
         );
         Assert.Contains("got Image", await RefusalAsync("a", ColumnKind.Image));
         Assert.Equal(
-            "t.csv, line 2, column 'a': the column is declared as Integer, got 'x'. Fix the value, treat it as missing (missing='x'), or set the column's kind to Text.",
+            "t.csv, line 2, column 'a': the column is declared as Integer, but contains the value 'x'. Fix the value, treat it as missing with the import option missing='x', or set the column's kind to Text.",
             await RefusalAsync("a", ColumnKind.Integer)
         );
     }

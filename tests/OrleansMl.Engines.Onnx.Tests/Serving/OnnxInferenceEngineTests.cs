@@ -185,12 +185,12 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
         using var session = Load(TestModels.Doubling());
         var short1 = Floats("x", [2, 3], 1, 2, 3);
 
-        Refused([short1], "expected 24 bytes for FP32 of [2, 3], got 12");
+        Refused([short1], "expected 24 bytes for FP32 elements of shape [2, 3], got 12");
         Refused([], "the input 'x' is missing");
         Refused([Floats("z", [1, 3], 1, 2, 3)], "the input 'x' is missing");
         Refused(
             [Floats("x", [1, 3], 1, 2, 3), Floats("x", [1, 3], 1, 2, 3)],
-            "expected the 1 inputs 'x', got 2 tensors"
+            "It has 2 input(s), and the model accepts 1: 'x'"
         );
         Refused([short1 with { Datatype = "FP31" }], "unknown datatype 'FP31'");
         Refused([short1 with { Shape = [-1, 3], Data = default }], "dimensions of 0 or more");

@@ -23,7 +23,7 @@ internal static class LayoutFinder
     {
         if (options.SkipLines is < 0)
             throw new InvalidInputException(
-                $"skip-lines: expected 0 lines or more, got {options.SkipLines}."
+                $"The option 'skip-lines' must be 0 or more, got {options.SkipLines}."
             );
         var foreign = FileFormats.Open(file, options, limits);
         if (foreign?.Names is { } known)
@@ -143,7 +143,7 @@ internal static class LayoutFinder
         for (var i = 0; i < names.Length; i++)
             if (names[i] is { } name && !seen.TryAdd(name, i))
                 throw new InvalidInputException(
-                    $"{file}{(line > 0 ? $", line {line}" : "")}: expected unique names in the header, got '{name}' for columns {seen[name] + 1} and {i + 1}."
+                    $"{file}{(line > 0 ? $", line {line}" : "")}: columns {seen[name] + 1} and {i + 1} are both named '{name}'. Column names must be unique."
                 );
     }
 

@@ -28,7 +28,7 @@ internal static class SeparatorFinder
         return text is "\\t" ? '\t'
             : text is [not ('"' or '\n' or '\r' or '\0') and var c] && !char.IsLetterOrDigit(c) ? c
             : throw new InvalidInputException(
-                $"separator: expected one character, or comma, semicolon, tab, pipe, space or none, got '{text}'."
+                $"The option 'separator' cannot be '{text}'. Use one of the words comma, semicolon, tab, pipe, space or none, or a single character such as ';'."
             );
     }
 

@@ -63,7 +63,7 @@ internal static class TextForms
         catch (ArgumentException e)
         {
             throw new InvalidInputException(
-                $"encoding: expected an encoding name such as utf-8, utf-16 or windows-1252, got '{asked}'.",
+                $"The option 'encoding' must name an encoding such as utf-8, utf-16 or windows-1252, got '{asked}'.",
                 e
             );
         }

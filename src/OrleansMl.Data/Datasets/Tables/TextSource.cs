@@ -218,7 +218,7 @@ internal sealed class TextSource : IRowSource
                 ? ColumnKind.Number
                 : ColumnKind.Text;
         return new InvalidInputException(
-            $"{place}: the column is declared as {kind}, got '{text}'. Fix the value, treat it as missing (missing='{text}'), or set the column's kind to {fits}."
+            $"{place}: the column is declared as {kind}, but contains the value '{text}'. Fix the value, treat it as missing with the import option missing='{text}', or set the column's kind to {fits}."
         );
     }
 

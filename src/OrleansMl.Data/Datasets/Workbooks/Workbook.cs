@@ -171,7 +171,7 @@ internal sealed class Workbook : IForeignTable
         return first
             ?? throw new InvalidInputException(
                 sheets.Exists(sheet => sheet.IsHidden)
-                    ? $"{_file.Name}: expected a table, got a workbook whose visible sheets are empty. Use the option sheet=… to choose one of {Describe(sheets)}."
+                    ? $"{_file.Name}: expected a table, but the workbook's visible sheets are empty. Choose a hidden sheet with the option sheet=NAME. Available sheets: {Describe(sheets)}."
                     : $"{_file.Name}: expected a table, got a workbook whose sheets are empty."
             );
     }
