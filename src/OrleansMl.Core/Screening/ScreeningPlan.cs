@@ -112,7 +112,7 @@ public sealed record ScreeningPlan(
             .Sum(column => column.Count);
         if (labeled < MinRows || labeled < 5L * classes || classes > MaxClasses)
             throw new InvalidInputException(
-                $"Column '{target}' of {dataset.Id} cannot be screened: it has {labeled:N0} labels in {classes:N0} classes. Screening needs at least {MinRows} labeled rows and at most {MaxClasses:N0} classes. Screening also needs an average of at least 5 rows per class."
+                $"Column '{target}' of {dataset.Id} cannot be screened: it has {labeled:N0} labeled rows and {classes:N0} classes. Screening needs at least {MinRows} labeled rows, at most {MaxClasses:N0} classes, and an average of at least 5 labeled rows per class."
             );
         if (dataset.Rows * classes > MaxPredictions)
             throw new InvalidInputException(

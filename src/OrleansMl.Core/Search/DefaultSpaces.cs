@@ -70,7 +70,7 @@ internal static class DefaultSpaces
         return kept.Count > 0
             ? kept
             : throw new InvalidInputException(
-                "search: exclude_models: no model family that suits this table is left; exclude fewer."
+                "search: 'exclude_models' excludes every model family that suits this table. Exclude fewer families."
             );
     }
 

@@ -64,7 +64,7 @@ public static class SearchSubject
         var known = MetricNames.For([.. config.Outputs.Select(o => (o.Name, o.Type))]);
         foreach (var metric in ask.Optimize.Where(metric => !known.Contains(metric)))
             throw new InvalidInputException(
-                $"search: optimize: '{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, known)}"
+                $"search: in the setting 'optimize', '{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, known)}"
             );
         return new SearchState
         {

@@ -40,11 +40,11 @@ internal static class SearchThreshold
             && model.Heads.All(head => head is { Threshold: null, ThresholdGoal: null })
         )
             throw new InvalidInputException(
-                $"search: threshold: the target '{model.Heads[0].Column}' does not have exactly two classes; remove the threshold."
+                $"search: the setting 'threshold' requires a target with exactly two classes, and '{model.Heads[0].Column}' is not such a target. Remove the setting."
             );
         if (search.PositiveClass is not null && model.Heads.All(head => head.PositiveClass is null))
             throw new InvalidInputException(
-                "search: positive_class: this setting requires a target of type 'category' with two classes. For a boolean or 0/1 target, the positive class is always 'true' (1)."
+                "search: the setting 'positive_class' requires a target of type 'category' with two classes. For a boolean or 0/1 target, the positive class is always 'true' (1)."
             );
         if (ThresholdPlanner.FindUndefined(model, search.Optimize) is { } problem)
             throw new InvalidInputException($"search: optimize: {problem}");

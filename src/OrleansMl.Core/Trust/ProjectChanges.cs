@@ -63,7 +63,7 @@ public static class ProjectChanges
     {
         if (!RoleText.IsProjectName(name))
             throw new InvalidInputException(
-                $"name: expected 1 to {ProjectSnapshot.MaxNameLength} lower-case letters, digits, '_' and '-', beginning with a letter or digit, got '{name}'."
+                $"'{name}' is not a valid project name: expected 1 to {ProjectSnapshot.MaxNameLength} characters. Use only lower-case letters, digits, '_' and '-', and begin with a letter or digit."
             );
     }
 
@@ -91,12 +91,12 @@ public static class ProjectChanges
         bool HasPrefix(string text) => text.StartsWith(prefix, StringComparison.Ordinal);
         if (keys.FirstOrDefault(key => key.Models.Any(HasPrefix)) is { } limited)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: key '{limited.Name}' ({limited.Id}) would lose access to models. The key is limited to the models {string.Join(", ", limited.Models)}. Models whose names begin with '{prefix}' would belong to the new project. Revoke the key, or choose another project name."
+                $"Project '{name}' cannot be created: it would take over every model whose name begins with '{prefix}'. The API key '{limited.Name}' ({limited.Id}) would lose access to those models. That key is limited to the models {string.Join(", ", limited.Models)}. Revoke the key, or choose another project name."
             );
         var shares = table.Find(ProjectSnapshot.DefaultName)!.Shares;
         if (shares.FirstOrDefault(share => HasPrefix(share.Name)) is { } shared)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {shared.Kind.Noun()} '{shared.Name}' is shared with project '{shared.With}'. That resource would move into the new project, because its name begins with '{prefix}'. Stop sharing this resource, or choose another project name."
+                $"Project '{name}' cannot be created: it would take over every resource whose name begins with '{prefix}'. One of them, the {shared.Kind.Noun()} '{shared.Name}', is shared with project '{shared.With}'. Stop sharing it, or choose another project name."
             );
 
         return new ProjectSnapshot

@@ -84,7 +84,7 @@ internal sealed class IdxFile : IDisposable
             );
         if (magic is not [0, 0, UnsignedByte, 1 or 3 or 4])
             throw new InvalidInputException(
-                $"{Name}: expected the magic number 0x00000801 (labels), 0x00000803 or 0x00000804 (images) of an IDX file of unsigned bytes, got 0x{Convert.ToHexStringLower(magic)}."
+                $"{Name}: expected an IDX file of unsigned bytes, got 0x{Convert.ToHexStringLower(magic)} as the magic number. Valid magic numbers are 0x00000801 for labels, and 0x00000803 or 0x00000804 for images."
             );
         var rank = magic[3];
         var sizes = header.Slice(4, 4 * rank);
@@ -112,7 +112,7 @@ internal sealed class IdxFile : IDisposable
             bytes = Math.BigMul((int)Math.Min(bytes, int.MaxValue), size);
             if (bytes > most)
                 throw new InvalidInputException(
-                    $"{Name}: expected images of at most {most} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares {string.Join('x', Dimensions.Skip(1))}."
+                    $"{Name}: expected images of at most {most} bytes (Data:{nameof(DataOptions.MaxBytesPerValue)}), but the IDX header declares images of {string.Join('x', Dimensions.Skip(1))} bytes."
                 );
         }
         return (int)bytes;

@@ -50,7 +50,7 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
             var label =
                 labels.Find(l => Key(l.Name) == Key(image.Name))
                 ?? throw new InvalidInputException(
-                    $"{image.Name}: expected a matching label file, such as {LabelName(image.Name)}; got {Names(labels)}."
+                    $"{image.Name}: expected a matching label file, such as {LabelName(image.Name)}. Unmatched label files: {Names(labels)}."
                 );
             labels.Remove(label);
             pairs.Add(new IdxPair(image, label));

@@ -51,7 +51,7 @@ internal sealed class RowSplitter
         _kind = sourceSchema[_column].Kind;
         if (!ColumnText.IsCategory(_kind))
             throw new InvalidInputException(
-                $"splits: column '{name}' must be of kind Text, Integer, Boolean or Date, got {_kind}."
+                $"splits: column '{name}' has the type {_kind}. To split or stratify by a column, its type must be Text, Integer, Boolean or Date."
             );
     }
 

@@ -19,9 +19,13 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
     )
     {
         if (offset < 0)
-            throw new InvalidInputException($"offset: expected 0 or more, got {offset}.");
+            throw new InvalidInputException(
+                $"The preview's offset must be 0 or more, got {offset}."
+            );
         if (rows is < 1 or > MostRows)
-            throw new InvalidInputException($"rows: expected 1 to {MostRows}, got {rows}.");
+            throw new InvalidInputException(
+                $"A preview can show 1 to {MostRows} rows, but {rows} were requested."
+            );
         var read = new List<DatasetPreviewRow>();
         var before = 0L;
         foreach (var shard in manifest.Shards)

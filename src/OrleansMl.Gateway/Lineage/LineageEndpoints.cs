@@ -108,7 +108,9 @@ internal static class LineageEndpoints
         return (await GetLabelingAsync(labeling, context))
                 .Functions.FirstOrDefault(each => each.Name == function)
                 ?.Id
-            ?? throw new NotFoundException($"The labeling '{labeling}' has no function '{function}'.");
+            ?? throw new NotFoundException(
+                $"The labeling '{labeling}' has no function '{function}'."
+            );
     }
 
     private static async Task<LabelingSnapshot> GetLabelingAsync(

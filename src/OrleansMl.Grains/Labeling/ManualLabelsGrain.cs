@@ -30,7 +30,9 @@ internal sealed class ManualLabelsGrain(IManualLabeling labeling) : Grain, IManu
         labeling.SetAsync(
             CallOf(annotator),
             request
-                ?? throw new InvalidInputException("The request is null. Send a request that lists the labels to change."),
+                ?? throw new InvalidInputException(
+                    "The request is null. Send a request that lists the labels to change."
+                ),
             cancellationToken
         );
 

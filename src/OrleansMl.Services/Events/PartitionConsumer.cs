@@ -169,7 +169,9 @@ internal sealed partial class PartitionConsumer(
         var reason =
             $"Event '{e.Message.Id}' in partition {e.Partition} at {e.Position}: {error.Message}";
         await services.Groups.SetPausedAsync(lease.Group, paused: true, reason, cancellationToken);
-        throw new StaleAttemptException($"the consumer group was paused because an event could not be processed. {reason}");
+        throw new StaleAttemptException(
+            $"the consumer group was paused because an event could not be processed. {reason}"
+        );
     }
 
     private async Task RetryAsync(PartitionBatch batch, CancellationToken cancellationToken)

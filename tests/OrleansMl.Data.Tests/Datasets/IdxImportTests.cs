@@ -215,7 +215,7 @@ public sealed class IdxImportTests : IDisposable
     public async Task Some_images_without_labels_are_refused_naming_the_file_that_is_missing()
     {
         Assert.Equal(
-            "train-images-idx3-ubyte.gz: expected a matching label file, such as train-labels-idx1-ubyte.gz; got t10k-labels.",
+            "train-images-idx3-ubyte.gz: expected a matching label file, such as train-labels-idx1-ubyte.gz. Unmatched label files: t10k-labels.",
             await RefusalOfIdxAsync(
                 ("train-images-idx3-ubyte.gz", Idx.Images(2)),
                 ("t10k-images", Idx.Images(2)),

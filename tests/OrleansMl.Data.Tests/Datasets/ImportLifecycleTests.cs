@@ -161,9 +161,9 @@ public sealed class ImportLifecycleTests : IDisposable
     }
 
     [Theory]
-    [InlineData(-1, 1, "offset: expected 0 or more, got -1.")]
-    [InlineData(0, 0, "rows: expected 1 to 100, got 0.")]
-    [InlineData(0, 101, "rows: expected 1 to 100, got 101.")]
+    [InlineData(-1, 1, "The preview's offset must be 0 or more, got -1.")]
+    [InlineData(0, 0, "A preview can show 1 to 100 rows, but 0 were requested.")]
+    [InlineData(0, 101, "A preview can show 1 to 100 rows, but 101 were requested.")]
     public async Task A_preview_out_of_range_is_refused(long offset, int rows, string expected)
     {
         var manifest = Import.Commit(await _import.RunAsync(Numbers(5)));

@@ -77,7 +77,7 @@ public sealed class SplitTests : IDisposable
     [Fact]
     public async Task A_column_of_numbers_cannot_stratify() =>
         Assert.Equal(
-            "splits: column 'x' must be of kind Text, Integer, Boolean or Date, got Number.",
+            "splits: column 'x' has the type Number. To split or stratify by a column, its type must be Text, Integer, Boolean or Date.",
             await _import.RefusalAsync(
                 new DatasetImportRequest
                 {

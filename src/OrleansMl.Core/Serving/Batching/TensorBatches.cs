@@ -60,7 +60,7 @@ public static class TensorBatches
             var output = outputs[i];
             if (output.Shape.Count == 0 || output.Shape[0] != all)
                 throw new InvalidDataException(
-                    $"output '{output.Name}' of a batch of {all} rows has the shape [{string.Join(", ", output.Shape)}]; expected one output row per input row."
+                    $"the model returned output '{output.Name}' with shape [{string.Join(", ", output.Shape)}] for a batch of {all} rows; expected one output row per input row."
                 );
             var at = 0;
             for (var call = 0; call < split.Length; call++)

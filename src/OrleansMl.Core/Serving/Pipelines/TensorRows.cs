@@ -42,7 +42,7 @@ internal static class TensorRows
                 || !other.Shape.Skip(1).SequenceEqual(first.Shape.Skip(1))
             )
                 throw new InvalidInputException(
-                    $"rows of '{first.Name}' ({first.Datatype} [{string.Join(", ", first.Shape)}]) and '{other.Name}' ({other.Datatype} [{string.Join(", ", other.Shape)}]) cannot be combined; expected the same datatype and shape."
+                    $"rows can be combined only if they have the same datatype and shape. The tensor '{first.Name}' is {first.Datatype} [{string.Join(", ", first.Shape)}], but '{other.Name}' is {other.Datatype} [{string.Join(", ", other.Shape)}]."
                 );
         }
         var starts = sources.Select(Starts).ToArray();

@@ -64,7 +64,7 @@ public sealed class DatasetInputs
             columns[i] = new InputColumn(inputs[i], read(input, column));
             if (!columns[i].Fits())
                 throw new InvalidInputException(
-                    $"The model's input '{input.Name}' is {input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Kind is ColumnKind.Date ? " of dates" : "")}. Column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape."
+                    $"The model's input '{input.Name}' has the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}]{(input.Kind is ColumnKind.Date ? " (for dates)" : "")}, but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape."
                 );
         }
         return new DatasetInputs(matched, columns) { Note = note };

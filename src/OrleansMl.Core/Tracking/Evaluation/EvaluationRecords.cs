@@ -52,7 +52,7 @@ public static class EvaluationRecords
         return isValidSource
             ? record
             : throw new InvalidInputException(
-                $"records[{index}].source: expected an object with a 'source_type' ({string.Join(", ", SourceTypes)}) and optionally an object 'source_data'."
+                $"records[{index}].source: expected an object whose field 'source_type' is one of {string.Join(", ", SourceTypes)}. The optional field 'source_data' must be an object."
             );
     }
 

@@ -13,7 +13,7 @@ public sealed class BinaryMetrics() : ClassMetrics(2, ClassPredictions.MaxScores
     {
         if (probabilities.Length != targets.Length)
             throw new ArgumentException(
-                $"expected {targets.Length} probabilities, got {probabilities.Length}.",
+                $"expected {targets.Length} probabilities (one per target), got {probabilities.Length}.",
                 nameof(probabilities)
             );
         for (var row = 0; row < targets.Length; row++)

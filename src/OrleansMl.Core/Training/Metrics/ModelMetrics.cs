@@ -44,7 +44,7 @@ public sealed class ModelMetrics
                         ),
                         FeatureType.Representation => new MatchMetrics(),
                         _ => throw new ArgumentException(
-                            $"the output '{h.Name}' of type {h.Type} has no metrics.",
+                            $"the output '{h.Name}' has the type {h.Type}, for which no metrics are defined.",
                             nameof(heads)
                         ),
                     }

@@ -35,7 +35,7 @@ public sealed class NumberMetrics(OutputBaseline? baseline = null, float? share 
     {
         if (predictions.Length != targets.Length)
             throw new ArgumentException(
-                $"expected {targets.Length} predictions, got {predictions.Length}.",
+                $"expected {targets.Length} predictions (one per target), got {predictions.Length}.",
                 nameof(predictions)
             );
         for (var row = 0; row < targets.Length; row++)

@@ -10,7 +10,7 @@ public static class RocAuc
     {
         if (scores.Length != positives.Length)
             throw new ArgumentException(
-                $"expected as many labels as scores, got {positives.Length} and {scores.Length}.",
+                $"expected one label per score, got {positives.Length} labels and {scores.Length} scores.",
                 nameof(positives)
             );
         return RankedScores.Of(scores.ToArray(), positives.ToArray())?.RocAuc();

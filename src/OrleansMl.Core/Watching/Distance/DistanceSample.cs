@@ -43,7 +43,9 @@ public sealed class DistanceSample
             plan.Dataset.Schema
         );
         if (!DatasetSplits.TryParse(plan.Split, out _split))
-            throw new InvalidInputException($"Expected the name of a split, got '{plan.Split}'.");
+            throw new InvalidInputException(
+                $"Expected the name of a dataset split (train, validation or test), got '{plan.Split}'."
+            );
 
         var all = plan.Dataset.Shards;
         var count = Math.Min(all.Count, MaxShards);

@@ -102,7 +102,7 @@ public static class FeedbackRules
         }
         if (outcome is not { Version: { } version, Id: { } id })
             throw new InvalidInputException(
-                $"{place}: expected a prediction ID. For an outcome without a prediction ID, specify the model version and a unique outcome ID."
+                $"{place}: expected a prediction ID in the field 'prediction'. If you have none, specify both 'version' (the model version) and 'id' (a unique ID for this outcome)."
             );
         return version >= 1
             ? new FeedbackEntry(id, version, experiment, value, now)
@@ -123,7 +123,7 @@ public static class FeedbackRules
             )
         )
             throw new InvalidInputException(
-                $"{place}: expected 1 to {most} characters without NUL, got {text.Length}."
+                $"{place}: expected 1 to {most} characters without NUL (U+0000), got a string of {text.Length} characters."
             );
     }
 

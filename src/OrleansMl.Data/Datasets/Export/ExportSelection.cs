@@ -54,6 +54,6 @@ internal sealed class ExportSelection
         && dataset.Statistics.Any(known => known.Split == DatasetSplits.Names[split])
             ? split
             : throw new InvalidInputException(
-                $"split: expected a non-empty split of {dataset.Id} ({string.Join(", ", dataset.Statistics.Select(known => known.Split))}), got '{name}'."
+                $"split: {dataset.Id} has no rows in a split named '{name}'. Choose one of these splits: {string.Join(", ", dataset.Statistics.Select(known => known.Split))}."
             );
 }

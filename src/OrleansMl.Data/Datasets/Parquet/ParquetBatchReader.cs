@@ -271,6 +271,6 @@ internal sealed class ParquetBatchReader : IDisposable
         read > 0
             ? (int)read
             : throw new InvalidInputException(
-                $"{_file.Name}: expected {Rows} rows as declared in the file's footer, got fewer."
+                $"{_file.Name}: the Parquet footer declares {Rows} rows, but the file contains fewer."
             );
 }

@@ -69,7 +69,9 @@ internal sealed class PreviousRoundDelta : IDisposable
             var name = _layout.Tensors[tensor].Name;
             var entry =
                 source.Find(name)
-                ?? throw new InvalidDataException($"The tensor '{name}' is missing from the weights file of a federated round.");
+                ?? throw new InvalidDataException(
+                    $"The tensor '{name}' is missing from the weights file of a federated round."
+                );
             source.Read(entry, first * sizeof(float), MemoryMarshal.AsBytes(into[..count]));
             into = into[count..];
         }

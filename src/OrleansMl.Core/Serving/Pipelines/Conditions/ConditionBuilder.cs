@@ -108,7 +108,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
             ? ConditionNodes.Call(part.Text, argument, (int)index)
             : throw new ExpressionException(
                 part.At,
-                "at(...) takes a value and a zero-based integer column index."
+                "The function at(...) takes two arguments: a value and a column index. The index must be an integer, starting at 0."
             );
     }
 
@@ -118,7 +118,7 @@ internal sealed class ConditionBuilder(Func<string, int, ConditionOperand> resol
         return ConditionNodes.Value(operand)
             ?? throw new ExpressionException(
                 name.At,
-                $"'{name.Text}' has the type {operand.Type}, which a condition cannot use. Each row must hold numbers, a single boolean or a single string."
+                $"'{name.Text}' has the type {operand.Type}, which a condition cannot use. In each row, the value must be one or more numbers, one boolean or one string."
             );
     }
 

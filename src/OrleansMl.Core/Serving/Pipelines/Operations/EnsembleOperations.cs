@@ -103,7 +103,7 @@ internal static class EnsembleOperations
             var member = MemoryMarshal.Cast<byte, T>(inputs[i].Data.Span);
             if (member.Length != sum.Length)
                 throw new InvalidInputException(
-                    $"average: '{inputs[i].Name}' has {member.Length} elements but '{inputs[0].Name}' has {sum.Length}; expected the same number."
+                    $"The inputs of the 'average' step must have the same size, but '{inputs[i].Name}' has {member.Length} elements and '{inputs[0].Name}' has {sum.Length}."
                 );
             TensorPrimitives.MultiplyAdd(member, T.CreateTruncating(weights[i]), sum, sum);
         }

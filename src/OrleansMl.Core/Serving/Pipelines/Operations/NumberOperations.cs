@@ -36,7 +36,7 @@ internal static class NumberOperations
                     return ([], MemoryMarshal.AsBytes(indices.AsSpan()).ToArray());
                 if (width != labels.Count && rows > 0)
                     throw new InvalidInputException(
-                        $"argmax: got {labels.Count} labels for {width} columns; expected one label per column."
+                        $"The 'argmax' step has {labels.Count} labels, but its input has {width} columns; expected one label per column."
                     );
                 return ([], TensorValues.OfTexts(indices.Select(i => labels[(int)i])));
             }
@@ -88,7 +88,7 @@ internal static class NumberOperations
                     {
                         if (columns[i] >= width)
                             throw new InvalidInputException(
-                                $"select: column {columns[i]} is out of range; '{inputs[0].Name}' has {width} columns."
+                                $"The 'select' step asks for column index {columns[i]}, but its input '{inputs[0].Name}' has only {width} columns. Indexes start at 0."
                             );
                         data.Slice(((row * width) + columns[i]) * size, size)
                             .CopyTo(selected.AsSpan(((row * columns.Count) + i) * size));

@@ -63,7 +63,7 @@ internal static class TargetChooser
                 _ => FeatureType.Number,
             },
             var kind => throw new InvalidInputException(
-                $"'{target}' contains {$"{kind}".ToLowerInvariant()}s, which can't be predicted; expected a numeric, text or boolean column."
+                $"The target column '{target}' contains {$"{kind}".ToLowerInvariant()}s, which can't be predicted. Choose a numeric, text or boolean column."
             ),
         };
     }
