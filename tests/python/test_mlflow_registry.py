@@ -358,7 +358,7 @@ def test_deleting_the_champion_does_not_send_its_callers_to_other_inputs(client,
         client.delete_model_version("heir", "1")
     mlflow.register_model(first.model_uri, "heir")
     client.set_registered_model_alias("heir", "champion", "1")
-    with pytest.raises(MlflowException, match="version 3, which was rolled back"):
+    with pytest.raises(MlflowException, match="version 3, but that version was rolled back"):
         client.delete_model_version("heir", "1")
 
     for _ in range(2):

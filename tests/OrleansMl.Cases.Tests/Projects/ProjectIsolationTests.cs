@@ -274,7 +274,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
         var file = JsonSerializer.Serialize(new { paths = new[] { silo.Parcels } });
         await lab.FailAsync(
             HttpStatusCode.NotFound,
-            "subdirectory 'lab'",
+            "subdirectory named 'lab'",
             "POST datasets/lab.stolen/import-path",
             file
         );

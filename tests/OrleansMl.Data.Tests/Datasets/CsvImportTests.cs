@@ -99,7 +99,7 @@ public sealed class CsvImportTests : IDisposable
                 .Kind
         );
         Assert.Contains(
-            "2.csv: column 'b' is missing, but 1.csv has it",
+            "2.csv: column 'b' is missing, but is present in 1.csv",
             await _import.RefusalAsync(
                 _import.File("1.csv", "a,b\n1,x\n"),
                 _import.File("2.csv", "a\n2\n")

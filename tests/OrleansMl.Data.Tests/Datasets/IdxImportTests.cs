@@ -134,7 +134,7 @@ public sealed class IdxImportTests : IDisposable
                 ("labels", Idx.Labels(25))
             );
             Assert.StartsWith(
-                "images: expected 316 bytes for 25 rows of 4x3x1 bytes, got ",
+                "images: expected 316 bytes for 25 rows of 4x3x1 bytes, but ",
                 message
             );
             Assert.EndsWith("trailing bytes after the last row.", message);

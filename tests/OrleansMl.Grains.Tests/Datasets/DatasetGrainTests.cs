@@ -71,7 +71,7 @@ public sealed class DatasetGrainTests(SharedCluster shared) : IClassFixture<Shar
             )
         );
 
-        Assert.Contains("which is 2", old.Message, StringComparison.Ordinal);
+        Assert.Contains("newest version is 2", old.Message, StringComparison.Ordinal);
         Assert.Contains("'x' (Number)", schema.Message, StringComparison.Ordinal);
         Assert.Contains("101 rows", rows.Message, StringComparison.Ordinal);
         Assert.Equal(2, (await dataset.GetAsync(GrainCluster.Cancel))!.LatestVersion);

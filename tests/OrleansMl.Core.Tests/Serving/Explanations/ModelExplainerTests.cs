@@ -164,7 +164,7 @@ public sealed class ModelExplainerTests
                 )
             ).Message;
 
-        Assert.Contains("larger patch", await RefusedAsync(new ExplanationRequest()));
+        Assert.Contains("increase the patch size", await RefusedAsync(new ExplanationRequest()));
         Assert.Contains("'zero'", await RefusedAsync(new ExplanationRequest { Patch = 2 }));
     }
 
