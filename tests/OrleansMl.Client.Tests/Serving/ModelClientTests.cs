@@ -78,7 +78,7 @@ public sealed class ModelClientTests
         );
 
         Assert.Contains("[2,2,1]", error.Message);
-        Assert.Contains("got 5", error.Message);
+        Assert.Contains("has 5 pixel values", error.Message);
         Assert.DoesNotContain(gateway.Requests, r => r.Method == "POST");
     }
 

@@ -133,10 +133,7 @@ public sealed class IdxImportTests : IDisposable
                 ("images", gzip ? Import.Gzip(longer) : longer),
                 ("labels", Idx.Labels(25))
             );
-            Assert.StartsWith(
-                "images: expected 316 bytes for 25 rows of 4x3x1 bytes, but ",
-                message
-            );
+            Assert.StartsWith("images: expected 316 bytes for 25 rows of 4x3x1 bytes, ", message);
             Assert.EndsWith("trailing bytes after the last row.", message);
         }
     }
@@ -233,7 +230,7 @@ public sealed class IdxImportTests : IDisposable
     {
         var absurd = Idx.File([1, int.MaxValue, int.MaxValue], []);
         Assert.Contains(
-            "the IDX header declares 2147483647x2147483647",
+            "the IDX header declares images of 2147483647x2147483647",
             await RefusalOfIdxAsync(("images", absurd), ("labels", Idx.Labels(1)))
         );
         Assert.Contains(

@@ -92,7 +92,7 @@ public sealed class WorkbookRefusalTests : IDisposable
             document.WorkbookPart!.Workbook!.Descendants<Sheet>().Single().State =
                 SheetStateValues.Hidden;
 
-        Assert.Contains("choose one of 'Parts' (hidden)", await _import.RefusalAsync(file));
+        Assert.Contains("Available sheets: 'Parts' (hidden)", await _import.RefusalAsync(file));
     }
 
     [Theory]

@@ -36,7 +36,7 @@ public sealed class WeightsDeltaTests
         var delta = Delta(Weights(100, 1), Weights(100, 2));
 
         Assert.Contains(
-            "The old weights have the SHA-256",
+            "The old weights do not match the checksum",
             Refusal(Weights(100, 3), delta),
             StringComparison.Ordinal
         );

@@ -187,7 +187,7 @@ public sealed class ModelExplainerTests
                 .AsTask()
         );
 
-        Assert.Contains("got 2 for 'x' and 1 for 'weights'", refused.Message);
+        Assert.Contains("2 for input 'x', but 1 for input 'weights'", refused.Message);
     }
 
     private static InferenceRoute Route { get; } =

@@ -132,7 +132,7 @@ public sealed class SafetensorsFileTests : IDisposable
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""",
-        "'b' spans bytes 0 to 4"
+        "'b' has invalid offsets: it spans bytes 0 to 4"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"a":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""",
