@@ -31,7 +31,7 @@ internal static class TableFlags
         );
         var names = command.Option<string?>(
             "--names A,B,…",
-            "Column names for a file without a header row. To rename the columns of a file that has a header row, also pass --header true."
+            "Column names for a file without a header row. If the file has a header row, pass --header true, and these names replace the names in that row."
         );
         var skipLines = command.Option<int?>(
             "--skip-lines N",

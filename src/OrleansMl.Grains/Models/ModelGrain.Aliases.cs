@@ -29,7 +29,7 @@ internal sealed partial class ModelGrain
         var from = FindAlias(state.Aliases, move.Alias);
         if (move.Expected is { } expected && expected != (from ?? 0))
             throw new ConflictException(
-                $"The request expected alias '{move.Alias}' of model '{Name}' to point to {(expected == 0 ? "no version" : $"version {expected}")}, but the alias points to {(from is null ? "no version" : $"version {from}")}. Check the model's current aliases and try again."
+                $"The request expected alias '{move.Alias}' of model '{Name}' to {(expected == 0 ? "be unset" : $"point to version {expected}")}, but the alias {(from is null ? "is unset" : $"points to version {from}")}. Check the model's current aliases and try again."
             );
         CheckAliasLimit(move.Version is null ? null : move.Alias);
         if (move.Alias == PromotionPolicy.ChampionAlias)

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Tests.Operations;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Trust;
 
@@ -184,6 +185,13 @@ public sealed class ApiKeyRingGrainTests
 
         cluster.Faults.Down = false;
         Assert.Null(Find(cluster, 0, "s1")!.Key.RevokedAt);
-        Assert.Null((await Ring(cluster).GetAsync(Cancel)).Keys[0].Key.RevokedAt);
+
+        // A call that reaches the grain while it is being deactivated gets the write's error, which callers retry.
+        var ring = await GrainRetry.CallAsync(
+            () => Ring(cluster).GetAsync(Cancel),
+            TimeProvider.System,
+            Cancel
+        );
+        Assert.Null(ring.Keys[0].Key.RevokedAt);
     }
 }
