@@ -17,6 +17,9 @@ internal static class AutoBench
 
     private const double MaxDeficit = 0.02;
 
+    /// <summary>.NET takes about this many predictions to optimize the code of a new silo and of the client.</summary>
+    private const int WarmUpCalls = 10_000;
+
     /// <summary>Runs.</summary>
     public static async Task<BenchReport> RunAsync(
         BenchOptions options,
@@ -51,7 +54,14 @@ internal static class AutoBench
             List<Match> matches = [];
             foreach (var split in TablesBench.Seeds(options))
                 matches.AddRange(
-                    await MeasureAsync(tables, split, budget, peer, cancellationToken)
+                    await MeasureAsync(
+                        tables,
+                        split,
+                        budget,
+                        options.Scaled(WarmUpCalls, 1),
+                        peer,
+                        cancellationToken
+                    )
                 );
             rows.AddRange(ScoreRows(matches, budget));
             rows.AddRange(CostRows(matches, budget));
@@ -63,6 +73,7 @@ internal static class AutoBench
         List<Dictionary<string, string>> tables,
         string split,
         int budget,
+        int warmUpCalls,
         AutoGluon? peer,
         CancellationToken cancellationToken
     )
@@ -82,7 +93,7 @@ internal static class AutoBench
                 columns["target"],
                 columns["kind"]
             );
-            var ours = await OmlAuto.RunAsync(silo, table, budget, cancellationToken);
+            var ours = await OmlAuto.RunAsync(silo, table, budget, warmUpCalls, cancellationToken);
             var other = peer is null ? null : await peer.RunAsync(table, budget, cancellationToken);
             matches.Add(new Match(name, ours, other));
             await Console.Error.WriteLineAsync(

@@ -12,9 +12,6 @@ namespace OrleansMl.Benchmarks.Auto;
 /// <summary>Runs <c>oml auto</c> on a training file, and scores the served model on test rows that the cluster has never seen.</summary>
 internal static class OmlAuto
 {
-    /// <summary>Enough calls for .NET to optimize the client and the silo.</summary>
-    private const int WarmUpCalls = 2_000;
-
     private const int LatencyCalls = 101;
     private const int RowsPerRequest = 500;
 
@@ -22,6 +19,7 @@ internal static class OmlAuto
         BenchSilo silo,
         AutoTable table,
         int budget,
+        int warmUpCalls,
         CancellationToken cancellationToken
     )
     {
@@ -58,7 +56,7 @@ internal static class OmlAuto
 
         var accepted = rows.Where((_, i) => predictions[i] is not null).ToList();
         List<double> latencies = [];
-        for (var call = 0; call < WarmUpCalls + LatencyCalls; call++)
+        for (var call = 0; call < warmUpCalls + LatencyCalls; call++)
         {
             started = Stopwatch.GetTimestamp();
             await model.PredictAsync(accepted[call % accepted.Count], cancellationToken);
@@ -68,7 +66,7 @@ internal static class OmlAuto
         return new AutoResult(
             table.Score(predictions, truths),
             seconds,
-            BenchRow.Median(latencies[WarmUpCalls..])
+            BenchRow.Median(latencies[warmUpCalls..])
         )
         {
             Trials = search.Trials.Count(trial => trial.Folds > 0),
