@@ -81,7 +81,7 @@ public sealed class GrainImportTests(CasesSilo silo) : IAsyncLifetime
         var mismatch = await Assert.ThrowsAsync<InvalidInputException>(() =>
             dataset.ImportRowsAsync([new { Other = 1 }], new() { Append = true }, Cancel)
         );
-        Assert.Contains("has no column 'Other'", mismatch.Message, StringComparison.Ordinal);
+        Assert.Contains("have an extra column 'Other'", mismatch.Message, StringComparison.Ordinal);
 
         static IEnumerable<Order> Orders(int from) =>
             Enumerable
