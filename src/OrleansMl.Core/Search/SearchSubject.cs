@@ -153,6 +153,24 @@ public static class SearchSubject
     internal static TrainingConfig ConfigOf(SearchSpace space) =>
         TrainingConfigParser.Parse(space.Write(new Dictionary<string, string>()));
 
+    /// <summary>Returns the space's default configuration, followed by one for each valid choice of each key.</summary>
+    internal static IEnumerable<TrainingConfig> ConfigsOf(SearchSpace space)
+    {
+        yield return ConfigOf(space);
+
+        foreach (var dimension in space.Dimensions)
+        {
+            foreach (var choice in dimension.Choices)
+            {
+                var yaml = space.Write(
+                    new Dictionary<string, string> { [dimension.Path] = choice }
+                );
+                if (TrainingConfigParser.TryParse(yaml, out var config, out _))
+                    yield return config;
+            }
+        }
+    }
+
     /// <summary>The model that the best is registered under.</summary>
     internal static string ModelOf(SearchDocument ask, DatasetManifest dataset) =>
         ask.Model is { } named ? named

@@ -7,7 +7,7 @@ namespace OrleansMl.Engines.Torch.Export;
 
 /// <summary>
 /// Adds nodes and constants to a graph, and names their values. A repeated operation or constant is added only once, so the members
-/// of an ensemble share their preprocessing.
+/// of an ensemble share their preprocessing. Generated names contain a slash, which no feature name can, so the two never collide.
 /// </summary>
 internal sealed class GraphWriter(GraphProto graph)
 {
@@ -43,8 +43,8 @@ internal sealed class GraphWriter(GraphProto graph)
         if (_outputs.TryGetValue(operation, out var known))
             return known;
 
-        var name = $"{operatorType.ToLowerInvariant()}_{graph.Node.Count}";
-        string[] outputs = [name, .. Enumerable.Range(1, count - 1).Select(i => $"{name}_{i}")];
+        var name = $"{operatorType.ToLowerInvariant()}/{graph.Node.Count}";
+        string[] outputs = [name, .. Enumerable.Range(1, count - 1).Select(i => $"{name}/{i}")];
         Add(operation, outputs);
         return _outputs[operation] = outputs;
     }
@@ -189,7 +189,7 @@ internal sealed class GraphWriter(GraphProto graph)
             return known;
 
         var named = value.Clone();
-        named.Name = $"constant_{graph.Initializer.Count}";
+        named.Name = $"constant/{graph.Initializer.Count}";
         graph.Initializer.Add(named);
         return _constants[value] = named.Name;
     }

@@ -43,6 +43,9 @@ internal sealed class InferenceService(
     // Rows of named values take far longer to parse than tensors.
     private const int QuickRowBytes = 16 * 1024;
 
+    // An omitted input costs time but no bytes, so a short body of empty rows is slow to parse for a wide model.
+    private const int QuickRowBytesTimesInputs = 64 * QuickRowBytes;
+
     // As text, numbers of this size take as long to write.
     private const int QuickAnswerBytes = 32 * 1024;
 
@@ -181,7 +184,10 @@ internal sealed class InferenceService(
         try
         {
             var given = await signatures.OfCallersAsync(route.Version, context.RequestAborted);
-            if (body.Length > QuickRowBytes)
+            if (
+                body.Length > QuickRowBytes
+                || (long)body.Length * given.Inputs.Count > QuickRowBytesTimesInputs
+            )
                 await LeaveSocketThread();
 
             var instances = format?.ToInstances(body.Span, given) ?? body;

@@ -7,6 +7,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Services.Search;
 
@@ -80,38 +81,19 @@ public sealed class SearchSetup(
     }
 
     /// <summary>Returns whether trials may request a GPU. Silos of release 0.2.0 run every trial on a CPU.</summary>
-    /// <exception cref="ConflictException">The configuration has <c>accelerator: auto</c> or <c>extra_trees</c>, which those silos cannot read.</exception>
+    /// <exception cref="ConflictException">A trial could have a setting that those silos cannot read.</exception>
     internal async Task<bool> MayUseGpusAsync(
         IReadOnlyList<NamedSpace> spaces,
         CancellationToken cancellationToken
     )
     {
-        var config = SearchSubject.ConfigOf(spaces[0].Space);
-        if (config.HasAdversarialKey)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'adversarial'",
-                cancellationToken
-            );
-        if (config.HasKernel)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Kernel models",
-                cancellationToken
-            );
-        if (config.HasExtraTreesKey)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'extra_trees'",
-                cancellationToken
-            );
-        if (config.HasExplicitAuto)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'accelerator: auto'",
-                cancellationToken
-            );
-        return await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
+        if (await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken))
+            return true;
+
+        foreach (var config in SearchSubject.ConfigsOf(spaces[0].Space))
+            await ModelUpgradeGate.RequireAsync(upgrade, config, cancellationToken);
+
+        return false;
     }
 
     /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables.</summary>

@@ -337,33 +337,7 @@ public sealed class RunSubmission(
                 cancellationToken
             );
 
-        if (config.HasAdversarialKey)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'adversarial'",
-                cancellationToken
-            );
-
-        if (config.HasKernel)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Kernel models",
-                cancellationToken
-            );
-
-        if (config.HasExtraTreesKey)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'extra_trees'",
-                cancellationToken
-            );
-
-        if (config.HasExplicitAuto)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'accelerator: auto'",
-                cancellationToken
-            );
+        await ModelUpgradeGate.RequireAsync(upgrade, config, cancellationToken);
 
         if (config is { Features.Count: > 0, Rows: LearntRows.New })
             await upgrade.RequireAsync(

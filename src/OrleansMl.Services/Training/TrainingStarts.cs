@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Serving.Routing;
@@ -49,6 +50,11 @@ public sealed class TrainingStarts(
                     ? $"{id} was imported and cannot be fine-tuned, because its network was built by another program. Specify a version trained in this cluster."
                     : $"{id} is a pipeline and has no weights. Specify one of its models."
             );
+        if (IsEnsemble(version))
+            throw new InvalidInputException(
+                $"{id} is an ensemble of several models and cannot be fine-tuned. Start from a single model. A search registers a single model if you set 'ensemble: 1'."
+            );
+
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
         var (plan, onnx) = (ReadPlan(lease.Path), version.Onnx);
         if (plan is null)
@@ -71,21 +77,54 @@ public sealed class TrainingStarts(
                 TrainedUntil = (
                     await TrainedPeriod.FindAsync(grains, version, cancellationToken)
                 )?.Until,
-                IsCrossValidated = version.Evaluations.Any(e => e.Split == "cross_validation"),
+                IsCrossValidated = await HasCrossValidatedWeightsAsync(version, cancellationToken),
             },
             plan
         );
     }
 
-    /// <summary>How a version's network was planned; null when that is not known.</summary>
+    /// <summary>How a version's network was planned; null for an ensemble, or when that is not known.</summary>
     public async Task<ModelPlan?> FindPlanAsync(
         ModelVersionSnapshot version,
         CancellationToken cancellationToken
     )
     {
         ArgumentNullException.ThrowIfNull(version);
+        if (IsEnsemble(version))
+            return null;
+
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
         return ReadPlan(lease.Path) ?? await PlanAgainAsync(version, cancellationToken);
+    }
+
+    private static bool IsEnsemble(ModelVersionSnapshot version) =>
+        version.Lineage.Config is { } yaml
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Members.Count > 1;
+
+    /// <summary>Returns whether the version, or an ancestor that it was warm-started from on the same dataset, was cross-validated.</summary>
+    private async Task<bool> HasCrossValidatedWeightsAsync(
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        var dataset = version.Lineage.Dataset?.Name;
+        HashSet<ModelVersionId> visited = [];
+        while (!version.Evaluations.Any(e => e.Split == "cross_validation"))
+        {
+            if (version.Lineage.Parent is not { } id || !visited.Add(id))
+                return false;
+
+            var parent = await grains
+                .GetGrain<IModelGrain>(id.Name)
+                .GetVersionAsync(id.Version, cancellationToken);
+            if (parent is null || parent.Lineage.Dataset?.Name != dataset)
+                return false;
+
+            version = parent;
+        }
+
+        return true;
     }
 
     private static ModelPlan? ReadPlan(string path)

@@ -31,10 +31,12 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
         await TrainWithAsync("cross_validation: 2");
 
         var fromCrossValidated = await TrainWithAsync("start_from: edge-seen@1");
+        var fromItsChild = await TrainWithAsync("start_from: edge-seen@2");
         await TrainWithAsync("");
-        var fromPlain = await TrainWithAsync("start_from: edge-seen@3");
+        var fromPlain = await TrainWithAsync("start_from: edge-seen@4");
 
         Assert.Contains("also trained on the validation rows of edge-seen@1", fromCrossValidated);
+        Assert.Contains("also trained on the validation rows of edge-seen@1", fromItsChild);
         Assert.DoesNotContain("validation rows of", fromPlain);
 
         async Task<string> TrainWithAsync(string setting)
@@ -47,6 +49,46 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
             );
             var run = (await silo.Oml("train", path, "--follow", "--json")).Done();
             return run.Json.GetProperty("notes").ToString();
+        }
+    }
+
+    [Fact]
+    public async Task An_ensemble_accepts_columns_named_like_graph_nodes_and_rejects_a_warm_start()
+    {
+        string[] columns =
+        [
+            .. from name in (string[])["constant", "sub", "concat"]
+            from i in Enumerable.Range(0, 4)
+            select $"{name}_{i}",
+        ];
+        var random = new Random(1);
+        var rows = Enumerable
+            .Range(0, 100)
+            .Select(_ => string.Join(',', columns.Append("y").Select(_ => random.Next(50))));
+        var table = silo.Scratch("edge-nodes.csv");
+        await File.WriteAllLinesAsync(table, [$"{string.Join(',', columns)},y", .. rows], Cancel);
+        (await silo.Oml("dataset", "import", "edge-nodes", table)).Done();
+
+        var ensemble = await TrainWithAsync(
+            "model_type: ensemble, members: [{ combiner: { type: kernel, centers: 20 } }, { combiner: { hidden: [] } }]"
+        );
+        var warmStart = await TrainWithAsync("start_from: edge-nodes@1");
+
+        Assert.Single(
+            ensemble.Done().Json.GetProperty("notes").EnumerateArray(),
+            note => $"{note}".Contains("a kernel model compares", StringComparison.Ordinal)
+        );
+        Assert.Contains("edge-nodes@1 is an ensemble", warmStart.Error);
+
+        async Task<OmlRun> TrainWithAsync(string setting)
+        {
+            var path = silo.Scratch("edge-nodes.yaml");
+            await File.WriteAllTextAsync(
+                path,
+                $"{{ model: edge-nodes, dataset: edge-nodes, input_features: all, output_features: [{{ name: y, type: number }}], {setting} }}",
+                Cancel
+            );
+            return await silo.Oml("train", path, "--follow", "--json");
         }
     }
 

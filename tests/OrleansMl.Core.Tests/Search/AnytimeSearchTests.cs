@@ -32,6 +32,16 @@ public sealed class AnytimeSearchTests
     );
 
     [Fact]
+    public void The_upgrade_check_sees_a_kernel_that_is_only_one_of_the_choices()
+    {
+        var space = SearchSpace.Read(
+            "{ model: m, dataset: vowels, input_features: all, output_features: [{ name: vowel, type: category }], combiner: { choices: [{ type: kernel }, { hidden: [8] }] } }"
+        );
+
+        Assert.Equal([false, true, false], SearchSubject.ConfigsOf(space).Select(c => c.HasKernel));
+    }
+
+    [Fact]
     public void A_quick_default_of_every_family_comes_before_any_second_trial()
     {
         var plan = new SearchPlan(Spaces, ["log_loss"], SearchMethod.Tpe, seed: 1, parallel: 2);

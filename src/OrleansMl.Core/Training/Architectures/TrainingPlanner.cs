@@ -116,7 +116,7 @@ public static class TrainingPlanner
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),
                     .. adversarial,
-                    .. KernelPlanner.Notes(config),
+                    .. KernelPlanner.Notes(config).Except(plan.Notes),
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),

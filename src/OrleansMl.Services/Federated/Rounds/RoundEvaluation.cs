@@ -108,7 +108,7 @@ internal sealed class RoundEvaluation(
         var plan =
             await starts.FindPlanAsync(start, cancellationToken)
             ?? throw new InvalidInputException(
-                $"{start.Id} cannot be evaluated: its training configuration or dataset is not available."
+                $"{start.Id} cannot be evaluated: it is an ensemble, or its training configuration or dataset is not available."
             );
         var dataset =
             await grains

@@ -1,0 +1,31 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Training;
+
+/// <summary>Keeps training runs and search trials from using model settings that silos of release 0.2.0 cannot read.</summary>
+internal static class ModelUpgradeGate
+{
+    /// <summary>Checks a configuration against the releases that may still run in the cluster.</summary>
+    /// <exception cref="ConflictException">The configuration has such a setting, and the cluster upgrade is not finished.</exception>
+    public static async Task RequireAsync(
+        IClusterUpgrade upgrade,
+        TrainingConfig config,
+        CancellationToken cancellationToken
+    )
+    {
+        var setting = config switch
+        {
+            { HasAdversarialKey: true } => "Configurations with 'adversarial'",
+            { HasKernel: true } => "Kernel models",
+            { HasExtraTreesKey: true } => "Configurations with 'extra_trees'",
+            { HasExplicitAuto: true } => "Configurations with 'accelerator: auto'",
+            _ => null,
+        };
+
+        if (setting is not null)
+            await upgrade.RequireAsync(IClusterUpgrade.Since020, setting, cancellationToken);
+    }
+}
