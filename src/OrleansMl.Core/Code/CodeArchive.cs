@@ -117,7 +117,7 @@ public static partial class CodeArchive
             || path.Split('/').Any(segment => segment is "" or "." or "..")
         )
             throw new InvalidInputException(
-                $"{key}: expected a relative path of at most {MaxPathLength} characters without '.' or '..' segments, such as src/train.py, got '{path[..Math.Min(path.Length, MaxPathLength)]}'."
+                $"{key}: expected a relative path such as src/train.py, got '{path[..Math.Min(path.Length, MaxPathLength)]}'. The path can have at most {MaxPathLength} characters and cannot contain '.' or '..' segments."
             );
     }
 

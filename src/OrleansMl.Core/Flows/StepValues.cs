@@ -128,7 +128,7 @@ public sealed class StepValues
     {
         var usual = plan.Document.Parameters?.ToJson(name =>
             throw new InvalidInputException(
-                $"parameters: '{name}' cannot be referenced here; a parameter's default must be a literal value."
+                $"parameters: a parameter's default must be a literal value, got a reference to '{name}'."
             )
         );
         var values =

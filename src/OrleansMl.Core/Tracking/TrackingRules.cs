@@ -65,7 +65,7 @@ public static class TrackingRules
             return;
         if (text.Length > limit && text.EnumerateRunes().Count() is var length && length > limit)
             throw new InvalidInputException(
-                $"'{path}' exceeds the maximum length of {limit} characters: got {length}. Shorten it, or log it as an artifact."
+                $"'{path}' exceeds the maximum length of {limit} characters: got {length}. Shorten the text, or log it as an artifact."
             );
         if (text.Contains('\0', StringComparison.Ordinal))
             throw new InvalidInputException(

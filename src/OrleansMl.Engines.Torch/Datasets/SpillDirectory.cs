@@ -27,7 +27,7 @@ internal sealed class SpillDirectory(string path, MemoryBudget budget, WorkerPul
         catch (IOException error)
         {
             throw new IOException(
-                $"The dataset's rows do not fit within {budget}, and writing {ByteSize.Format(rows * rowBytes)} to the silo's scratch directory failed. Free disk space, or raise the memory limit. {error.Message}",
+                $"The dataset's rows do not fit within {budget}. Spilling {ByteSize.Format(rows * rowBytes)} of rows to the silo's scratch directory failed. Free disk space, or raise the memory limit. {error.Message}",
                 error
             );
         }

@@ -50,7 +50,7 @@ internal static class ScoringSpecs
             );
         if (spec.Rows < 1 || spec.Rows / spec.ChunkRows >= maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': the job has {spec.Rows} rows, split into chunks of {spec.ChunkRows} rows. A job needs at least one row and is limited to {maxChunks} chunks. To get fewer chunks, use a larger chunk size."
+                $"job '{id}': expected at least one row and fewer than {maxChunks} full chunks, got {spec.Rows} rows in chunks of {spec.ChunkRows}. To get fewer chunks, increase 'chunkRows'."
             );
 
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))
@@ -59,7 +59,7 @@ internal static class ScoringSpecs
             );
         if (spec.Prefix.Length > MaxPrefixLength || spec.SubmittedBy.Length > MaxSubmitterLength)
             throw new InvalidInputException(
-                $"job '{id}': the prefix or the submitter's name is too long. The prefix can have at most {MaxPrefixLength} characters. The submitter's name can have at most {MaxSubmitterLength} characters."
+                $"job '{id}': the output column prefix ('prefix') can have at most {MaxPrefixLength} characters, and the submitter's name at most {MaxSubmitterLength} characters. Shorten whichever is too long."
             );
     }
 

@@ -289,7 +289,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (end.Outcome is AttemptOutcome.Running or AttemptOutcome.Succeeded)
             throw new InvalidInputException(
-                $"{_names.Noun} '{Id}': the attempt ended without a result, so it cannot have the outcome '{end.Outcome}'."
+                $"{_names.Noun} '{Id}': an attempt that ends without a result cannot be reported as '{end.Outcome}'."
             );
 
         var course = State.Course;

@@ -43,7 +43,7 @@ public sealed class FunctionBinder(
         };
         if (rule.Vote is { } name && !classes.Names.Contains(name))
             throw new InvalidInputException(
-                $"The function assigns the label '{name}', which is not one of the classes{NearestName.Hint(name, classes.Names)}"
+                $"The labeling function assigns the unknown class '{name}'{NearestName.Hint(name, classes.Names)}"
             );
 
         var vote = rule.Vote is null ? null : classes.Find(rule.Vote);

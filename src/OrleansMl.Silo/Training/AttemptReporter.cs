@@ -206,7 +206,7 @@ internal sealed partial class AttemptReporter
             Progress =
                 outcome.Progress
                 ?? throw new WorkerProtocolException(
-                    "The outcome that the worker reported has no progress field."
+                    "The training worker's result has no 'progress' field."
                 ),
             TrainingSeconds = outcome.TrainingSeconds,
             Golden = golden?.Id,

@@ -32,7 +32,7 @@ public sealed class MaskedUpdate : IDisposable
             && length == elements
                 ? ring
                 : throw new InvalidDataException(
-                    $"The round uses secure aggregation, so the update must hold a single masked array. The arrays' names, types or shapes do not match: expected only '{Ring}' {type} [{elements}], got {string.Join(", ", source.Header.Entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}."
+                    $"The round uses secure aggregation, so the update must hold a single masked array: expected only '{Ring}' {type} [{elements}], got {string.Join(", ", source.Header.Entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}."
                 );
         var metadata = source.Header.Metadata;
         if (metadata.Keys.FirstOrDefault(static key => key != StepsKey) is { } said)

@@ -102,7 +102,7 @@ public readonly record struct NeighbourLimits(int Degree, int Threshold)
             throw new ArgumentOutOfRangeException(
                 nameof(adversaries),
                 adversaries + dropouts,
-                "the fractions of colluding and dropped-out devices must each be at least 0, and their sum must be at most 0.9"
+                "the fraction of colluding devices plus the fraction of dropouts must be at most 0.9, and both fractions must be at least 0"
             );
     }
 }

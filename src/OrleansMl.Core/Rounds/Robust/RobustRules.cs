@@ -76,6 +76,6 @@ public static class RobustRules
         && value == Math.Floor(value)
             ? (int)value
             : throw new InvalidInputException(
-                $"aggregation.{key}: expected an integer from {least} to 1,000,000 for the rule {spec.Rule}, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
+                $"aggregation.{key}: the rule '{spec.Rule}' requires an integer from {least} to 1,000,000, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
             );
 }

@@ -124,7 +124,7 @@ public static class EvaluationRecords
         return extended.Length <= MaxSchemaLength
             ? extended
             : throw new InvalidInputException(
-                $"A dataset's schema (its field names and types) can have at most {MaxSchemaLength} characters, got {extended.Length}. Use the same field names in all records."
+                $"A dataset's schema (its field names and types) can have at most {MaxSchemaLength} characters, got {extended.Length}. Each distinct field name lengthens the schema, so use the same field names in all records."
             );
     }
 

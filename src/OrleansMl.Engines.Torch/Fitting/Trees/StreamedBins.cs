@@ -110,7 +110,7 @@ internal static unsafe class StreamedBins
         var bytes = (long)(features.Rows * (binBytes + BytesPerRow + (BytesPerScore * scores)));
         if (bytes > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"Boosted trees keep their binned rows in memory. The {features.Rows:N0} rows of {features.Width:N0} features need about {ByteSize.Format(bytes)}. Only {ByteSize.Format(budget.AvailableBytes)} are available within {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train a neural network or a linear model: both can stream any number of rows from disk."
+                $"Boosted trees keep their binned rows in memory. This data ({features.Rows:N0} rows × {features.Width:N0} features) needs about {ByteSize.Format(bytes)}, but only {ByteSize.Format(budget.AvailableBytes)} are available within {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train a neural network or a linear model: both can stream any number of rows from disk."
             );
     }
 

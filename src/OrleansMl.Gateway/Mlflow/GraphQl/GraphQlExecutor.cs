@@ -108,7 +108,7 @@ internal sealed class GraphQlExecutor(HttpContext context)
     {
         if (++_calls > MaxCalls)
             throw new InvalidInputException(
-                $"The query looks up more than {MaxCalls} experiments and model versions. Request fewer runs, so that fewer lookups are needed."
+                $"The query looks up more than {MaxCalls} experiments and model versions. Request fewer runs."
             );
 
         var response = await handler(

@@ -17,7 +17,7 @@ internal static class FederatedSpecs
     {
         if (!ResourceName.IsValid(job) || spec.Name != job)
             throw new InvalidInputException(
-                $"Invalid job name '{job}': it must match the name in the definition ('{spec.Name}'), consist of 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
+                $"Invalid job name '{job}'. The name must match the one in the job's definition ('{spec.Name}') and have 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
 
         Require(

@@ -26,7 +26,7 @@ internal sealed class NextRows(
     {
         if (!Enum.IsDefined(order))
             throw new InvalidInputException(
-                $"order: expected active, uncertainty, disagreement, diversity, random, test or overlap, got {order}."
+                $"The row order must be 'active', 'uncertainty', 'disagreement', 'diversity', 'random', 'test' or 'overlap', got {order}."
             );
         count = WorkspaceRows.QueueLimit(workspace, count);
 
@@ -104,7 +104,7 @@ internal sealed class NextRows(
             return order is LabelOrder.Active
                 ? []
                 : throw new InvalidInputException(
-                    $"Ordering rows by 'disagreement' needs at least 2 labeling functions, but the number of functions in the labeling '{workspace.Labeling.Name}' is {functions}. Add functions, or use the order 'active'."
+                    $"Ordering rows by 'disagreement' needs at least 2 labeling functions, but the labeling '{workspace.Labeling.Name}' has {functions} function(s). Add functions, or use the order 'active'."
                 );
 
         var (ranking, isNew) = await workspace.Turns.RunAsync(

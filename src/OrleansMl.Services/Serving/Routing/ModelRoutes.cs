@@ -105,7 +105,7 @@ public sealed partial class ModelRoutes(
         return model.Aliases.TryGetValue(reference, out var aliased)
             ? aliased
             : throw new NotFoundException(
-                $"Model '{model.Name}' has no version or alias '{reference}'; its aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order()))}."
+                $"Model '{model.Name}' has no version or alias '{reference}'. Available aliases: {(model.Aliases.Count == 0 ? "none" : string.Join(", ", model.Aliases.Keys.Order()))}."
             );
     }
 
