@@ -143,7 +143,7 @@ internal static class OnnxSignature
         var missing = graph.FirstOrDefault(t => !t.Optional && declared.All(d => d.Name != t.Name));
         if (missing is not null && what == "input")
             throw new InvalidInputException(
-                $"the model needs the {what} {Describe(missing)}, but the model's signature does not declare that input."
+                $"the model needs the {what} {Describe(missing)}, but its signature does not declare that input."
             );
     }
 

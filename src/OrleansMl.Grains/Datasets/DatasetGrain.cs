@@ -147,7 +147,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"Cannot mark dataset '{Name}' as in use: expected the ID of the task or model version that uses the dataset, got '{hold.Holder}'."
+                $"Cannot mark dataset '{Name}' as in use: '{hold.Holder}' is not a valid ID of a task or model version."
             );
 
         var state = _state.Current;
@@ -157,7 +157,7 @@ internal sealed partial class DatasetGrain(
             return;
         if (state.Holds.Count >= _options.HoldLimit)
             throw new ConflictException(
-                $"Dataset '{Name}' is referenced by {state.Holds.Count} runs and model versions, so it has reached the limit on references."
+                $"Dataset '{Name}' has reached its reference limit: {state.Holds.Count} runs and model versions already use it."
             );
 
         await _state.CommitAsync(state with { Holds = [.. state.Holds, hold] });

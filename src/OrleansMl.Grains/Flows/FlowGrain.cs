@@ -199,7 +199,7 @@ internal sealed class FlowGrain(
             : GetBackfillTimes(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
-                $"The backfill range must contain 1 to {BackfillDocument.MostRuns} dataset versions or scheduled run times, but it contains {(found.Count == 0 ? "none" : "more")}."
+                $"The backfill range is {(found.Count == 0 ? "empty" : "too large")}. It must contain 1 to {BackfillDocument.MostRuns} dataset versions or scheduled run times."
             );
 
         List<BackfillTrigger> runs =

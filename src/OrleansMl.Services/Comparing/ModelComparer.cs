@@ -199,7 +199,7 @@ public sealed class ModelComparer(
             && accuracy == 0
         )
             throw new InvalidInputException(
-                $"{model} predicted none of {rows} rows correctly. Check that the model's class labels match those in the data. You can set the model's labels with 'oml model import --labels'."
+                $"{model} misclassified all {rows} rows. Check that the model's class labels match those in the data. You can set the model's labels with 'oml model import --labels'."
             );
     }
 

@@ -237,7 +237,7 @@ public sealed class LabelWork(
             && (existing.Origin?.LabelingInputs is null || output == resolved.Dataset.Id.Name)
         )
             throw new InvalidInputException(
-                $"The labeled rows would replace the dataset '{output}', which contains other data. Delete that dataset, or set 'output' to another dataset in the labeling '{name}'."
+                $"The labeled rows would replace the dataset '{output}', which contains other data. Delete that dataset, or change the 'output' setting of the labeling '{name}'."
             );
     }
 

@@ -86,7 +86,7 @@ internal sealed class TestTrainings : IAsyncDisposable
         return difference <= Tolerance
             ? Describe(model, $", and match the CPU-trained model within {difference:0.0e0}")
             : throw new DeviceFailureException(
-                $"The models trained on '{device}' and on the CPU predict probabilities that differ by up to {difference:0.0e0}; the tolerance is {Tolerance}. Check the GPU and its driver."
+                $"The model trained on '{device}' does not match the model trained on the CPU. Their predicted probabilities differ by up to {difference:0.0e0}, but the tolerance is {Tolerance}. Check the GPU and its driver."
             );
     }
 

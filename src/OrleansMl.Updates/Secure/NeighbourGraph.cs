@@ -23,7 +23,7 @@ public sealed class NeighbourGraph
             throw new ArgumentOutOfRangeException(
                 nameof(degree),
                 degree,
-                $"the number of neighbours must be an even number below {count - 1}, or exactly {count - 1} (all other devices)"
+                $"each device must have either all {count - 1} other devices as neighbours, or a positive even number of neighbours below {count - 1}"
             );
         Degree = degree;
         _neighbours = new int[count][];

@@ -132,7 +132,7 @@ public sealed partial class SecureServer : IDisposable
             return before;
         if (step != Open)
             throw new InvalidOperationException(
-                $"The secure aggregation step {step} can't be closed, because it is not in progress (current step: {Open?.ToString() ?? Failure ?? "nothing"})."
+                $"Cannot close step '{step}' of secure aggregation, because that step is not in progress (current step: {Open?.ToString() ?? Failure ?? "nothing"})."
             );
         long[] devices = [.. _messages[(int)step].Keys.Order()];
         var closed = new ClosedStep(step, devices, WhyNot(step, devices));

@@ -106,7 +106,7 @@ public sealed class CsvImportTests : IDisposable
             )
         );
         Assert.Contains(
-            "2.csv: column 'c' is not in 1.csv",
+            "2.csv: this file has a column 'c', but 1.csv does not",
             await _import.RefusalAsync(
                 _import.File("1.csv", "a\n1\n"),
                 _import.File("2.csv", "a,c\n2,2\n")

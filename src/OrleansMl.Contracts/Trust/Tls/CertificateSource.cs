@@ -51,7 +51,7 @@ public sealed class CertificateSource
         catch (Exception error) when (IsReadError(error))
         {
             throw new InvalidInputException(
-                $"The certificate '{certificate}'{(key is null ? "" : $" with the key '{key}'")} can't be used: expected PEM or PFX with a private key: {error.Message}",
+                $"The certificate '{certificate}'{(key is null ? "" : $" with the key '{key}'")} can't be used. Expected a PEM or PFX certificate with a private key. Details: {error.Message}",
                 error
             );
         }

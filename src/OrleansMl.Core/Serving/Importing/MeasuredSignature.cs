@@ -33,7 +33,7 @@ public static class MeasuredSignature
             && oneRow.Outputs is [{ Shape: [> 1 and var targets, 1] } flat]
         )
             throw new InvalidInputException(
-                $"the model returns {targets} rows of '{flat.Name}' for one input row, because the ONNX converter assumed a single target. Convert the model again and specify the number of targets: to_onnx(model, X[:1], final_types=[(\"variable\", FloatTensorType([None, {targets}]))])"
+                $"the model's output '{flat.Name}' has {targets} rows for a single input row. The ONNX converter assumed that the model has only one target. Convert the model again and specify the number of targets: to_onnx(model, X[:1], final_types=[(\"variable\", FloatTensorType([None, {targets}]))])"
             );
 
         var rows = HasBatchOfOne(signature) ? 1 : TestRows;

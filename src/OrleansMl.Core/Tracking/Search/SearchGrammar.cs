@@ -167,7 +167,7 @@ public sealed class SearchGrammar
         return scanner.Rest.IsEmpty
             ? new(Resolve(prefix, key, isSortKey: true), isAscending)
             : throw new InvalidInputException(
-                $"Invalid ordering key in order_by clause '{text}': expected ASC or DESC, got '{scanner.Rest}'. Put a key that has spaces in backticks."
+                $"Invalid ordering key in order_by clause '{text}': expected ASC or DESC, got '{scanner.Rest}'. If a key contains spaces, enclose it in backticks."
             );
     }
 }

@@ -64,7 +64,7 @@ internal sealed class ParquetPlan
         );
         if (extra is not null)
             throw new InvalidInputException(
-                $"{file.Name}: column '{extra.Column.Name}' is not in {_request.Files[0].Name}. All files must have the same columns."
+                $"{file.Name}: this file has a column '{extra.Column.Name}', but {_request.Files[0].Name} does not. All files must have the same columns."
             );
         return
         [

@@ -116,7 +116,7 @@ internal sealed class TextTable
                 continue;
             if (_layouts[f].Names[c] is not null)
                 throw new InvalidInputException(
-                    $"{_files[f].Name}: column '{name}' is not in {_files[0].Name}. All files must have the same columns."
+                    $"{_files[f].Name}: this file has a column '{name}', but {_files[0].Name} does not. All files must have the same columns."
                 );
             names.Add(name);
         }

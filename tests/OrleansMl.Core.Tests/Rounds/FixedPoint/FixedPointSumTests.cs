@@ -134,7 +134,7 @@ public sealed class FixedPointSumTests
         var error = Assert.Throws<ArgumentException>(() =>
             FixedPointScale.Bits(1e9, 1_024, 100_000)
         );
-        Assert.Contains("Number of updates: 100000", error.Message, StringComparison.Ordinal);
+        Assert.Contains("(currently 100000)", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
