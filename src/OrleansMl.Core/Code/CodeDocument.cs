@@ -93,7 +93,7 @@ public abstract record CodeDocument : IUsesResources
         ArgumentNullException.ThrowIfNull(requested);
         if (requested.Slots != 1)
             throw new InvalidInputException(
-                $"slots: the request must specify 1 slot, got {requested.Slots}. To run a script on several slots, set 'workers' in the task's YAML instead."
+                $"slots: expected 1 slot in the request, got {requested.Slots}. To run a script on several slots, set 'workers' in the task's YAML instead."
             );
 
         Dictionary<string, string> labels = new(requested.Labels);

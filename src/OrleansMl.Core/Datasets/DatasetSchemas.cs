@@ -31,7 +31,7 @@ public static class DatasetSchemas
                 var got =
                     added.FirstOrDefault(c => c.Name == expected.Name)
                     ?? throw new InvalidInputException(
-                        $"Cannot append to {parent.Id}: expected a column '{expected.Name}' ({Describe(expected)}), but the new rows have only {Names(added)}."
+                        $"Cannot append to {parent.Id}: the new rows have no column '{expected.Name}' ({Describe(expected)}). Their columns are {Names(added)}."
                     );
                 if (Widens(expected, got))
                     return Widen(parent, expected) with
@@ -64,7 +64,7 @@ public static class DatasetSchemas
                 Kind = ColumnKind.Number,
             }
             : throw new InvalidInputException(
-                $"Cannot append to {parent.Id}: column '{column.Name}' would have to become floating point to hold the new values. In that conversion, existing integers beyond 2^53 would lose precision. Round the new values to integers, or import all rows again."
+                $"Cannot append to {parent.Id}: column '{column.Name}' holds integers, but the new values are floating point. Converting the column would lose precision, because it has integers beyond 2^53. Round the new values to integers, or import all rows again."
             );
     }
 

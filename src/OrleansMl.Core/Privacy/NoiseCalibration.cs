@@ -41,7 +41,7 @@ public static class NoiseCalibration
             high *= 2;
             if (high > Most)
                 throw new ArgumentException(
-                    $"No noise level keeps {rounds} rounds within epsilon {epsilon} at delta {delta}; increase epsilon or reduce the number of rounds.",
+                    $"The privacy budget (epsilon {epsilon}, delta {delta}) is too small for {rounds} rounds at any supported noise level. Increase epsilon or reduce the number of rounds.",
                     nameof(epsilon)
                 );
         }

@@ -44,7 +44,7 @@ internal static class RewriteCheck
                     : OnnxTensors.ToTensor(actual.Name, value, long.MaxValue, memory: null);
                 if (!TensorCloseness.IsClose(expected, actual, Tolerance, usual: 0))
                     throw new InvalidInputException(
-                        $"the model cannot be served: the cluster rewrote the ONNX graph for serving, and the rewrite changed the values of output '{actual.Name}'. Export the model again with the ONNX converter option zipmap=False. If the model takes text, also set the locale {GraphRewrite.PortableLocale}."
+                        $"the model cannot be served: the values of output '{actual.Name}' changed when the cluster rewrote the ONNX graph for serving. Export the model again with the ONNX converter option zipmap=False. If the model takes text, also set the locale {GraphRewrite.PortableLocale}."
                     );
             }
         }

@@ -23,7 +23,7 @@ internal static class RowByRowRun
         var rows = inputs[0].Shape[0];
         if (rows > MaxRows || inputs.Any(input => input.Shape.Count == 0 || input.Shape[0] != rows))
             throw new InvalidInputException(
-                $"the request has too many rows, or its inputs differ in their number of rows. This model runs one row at a time and accepts at most {MaxRows:N0} rows per request. The first input, '{inputs[0].Name}', has {rows:N0} rows."
+                $"this model runs one row at a time, so a request can have at most {MaxRows:N0} rows. All inputs must have the same number of rows. The first input, '{inputs[0].Name}', has {rows:N0} rows."
             );
         if (rows == 0)
             return [.. outputs.Select(Empty)];

@@ -56,11 +56,11 @@ internal sealed class TablePlacement(
 
         if (plan.CrossValidation is not null)
             throw new InvalidInputException(
-                $"{size}. That is too large for cross-validation and hyperparameter searches, which keep all rows in memory. The rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
+                $"{size}, which is too large for cross-validation and hyperparameter searches. Both keep all rows in memory, and the rows must fit in {100 * budget.DatasetShare:0.#}% of {budget}. Use fewer rows or columns, or raise the memory limit. Alternatively, train without 'cross_validation', so that the rows are streamed from disk."
             );
         if (plan.Continuation?.Replay > 0 && rows * ReplayBytesPerRow > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Raise the memory limit, or train on all rows by removing 'rows: new' and any 'replay' or 'consolidation' setting from the configuration."
+                $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Raise the memory limit, or train on all rows. To train on all rows, remove 'rows: new', 'replay' and any 'consolidation' setting from the configuration."
             );
 
         _notes.Add(

@@ -37,7 +37,7 @@ public sealed class TrainingSets(
             .GetVersionAsync(null, cancellationToken);
         if (output is not null && JoinedRows.SourceOf(output) is null)
             throw new InvalidInputException(
-                $"The result of the feature join would overwrite the dataset '{document.Output}', which contains other data. The result dataset is named after the model. Choose another model name, or delete the existing dataset."
+                $"The result of the feature join would overwrite the dataset '{document.Output}', which contains other data. The result's name is derived from the model's name. Choose another model name, or delete the existing dataset."
             );
         return sources;
     }

@@ -183,7 +183,7 @@ internal sealed partial class SqlConsumerGroups
         var (position, tries, fence) = found[0];
         if (fence != lease.Fence)
             throw new StaleAttemptException(
-                $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid (expected fencing token {fence}, got {lease.Fence}). Either another consumer took over, or the group's read position was changed. Fetch the events again to get a new lease."
+                $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid. Either another consumer took over, or the group's read position was changed. The lease has fencing token {lease.Fence}, but the current token is {fence}. Fetch the events again to get a new lease."
             );
         return (position, tries);
     }

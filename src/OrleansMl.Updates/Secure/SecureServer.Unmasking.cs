@@ -111,7 +111,7 @@ public sealed partial class SecureServer
                 return secret;
         }
         throw new SecureFailedException(
-            $"Secure aggregation cannot unmask the sum of the updates in {_group.Name}. For device {device}, {count} neighbours sent secret shares, and some of those shares are invalid."
+            $"Secure aggregation cannot unmask the sum of the updates in {_group.Name}. The server received shares of device {device}'s secret from {count} neighbours, but some of the shares are invalid."
         );
     }
 

@@ -80,7 +80,7 @@ public sealed class AppendTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a\n1\n", "expected a column 'b' (Text), but the new rows have only 'a'")]
+    [InlineData("a\n1\n", "the new rows have no column 'b' (Text). Their columns are 'a'")]
     [InlineData(
         "a,b,c\n1,x,2\n",
         "extra column 'c' (Integer). The dataset has only the columns 'a', 'b'"

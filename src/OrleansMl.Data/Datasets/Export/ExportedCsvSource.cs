@@ -91,7 +91,7 @@ internal sealed class ExportedCsvSource : IRowSource
             names[i] = CsvText.RemoveGuard(records[i]).ToString();
         if (names.Distinct().Count() < names.Length || request.ColumnKinds.Keys.Except(names).Any())
             throw new InvalidInputException(
-                $"{_file.Name}: the header '{CellPlace.Shorten(string.Join(',', names))}' is invalid. The header must have unique column names, and must include every column that you specified a type for."
+                $"{_file.Name}: the header '{CellPlace.Shorten(string.Join(',', names))}' is invalid. Either it repeats a column name, or you specified a type for a column that is not in the header."
             );
 
         var kinds = new ColumnKind?[names.Length];

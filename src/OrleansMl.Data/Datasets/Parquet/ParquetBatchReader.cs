@@ -63,7 +63,7 @@ internal sealed class ParquetBatchReader : IDisposable
                 _left = _group.MetaData.NumRows;
                 if (_left < 0)
                     throw new InvalidInputException(
-                        $"{_file.Name}: the Parquet file is corrupt: a row group declares {_left} rows."
+                        $"{_file.Name}: the Parquet file is corrupt. A row group declares a negative number of rows ({_left})."
                     );
                 _readers =
                 [

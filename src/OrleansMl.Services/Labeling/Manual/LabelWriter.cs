@@ -108,7 +108,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         var other = changes.Find(edit => edit.Annotator != options.Caller).Annotator;
         if (other is not null && !options.MayImpersonate)
             throw new AccessRefusedException(
-                $"Importing {options.File} would change labels under the name '{other}', but your name is '{options.Caller}'. Importing labels under other people's names needs the operator role. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
+                $"Importing {options.File} would change labels attributed to '{other}', but you are '{options.Caller}'. Importing other people's labels needs the operator role. Remove the column '{LabelColumns.Annotator}' to import the labels under your own name."
             );
 
         if (changes.Count < edits.Count)
