@@ -181,7 +181,7 @@ public sealed record FeatureViewPlan
         return FeatureColumns.Holds(column.Kind)
             ? new RowExpression(feature.Name, column.Name, column.Kind)
             : throw new InvalidInputException(
-                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature needs a scalar column, or a vector column with the aggregation 'last'. Remove the feature or, for a vector column, use 'last'."
+                $"Column '{column.Name}' of {table} holds {FeatureColumns.Describe(column.Kind)}. A feature must read a scalar or vector column, and vectors support only the aggregation 'last'. Change or remove the feature."
             );
     }
 

@@ -57,7 +57,7 @@ internal sealed record IdxPair(IdxFile Images, IdxFile? Labels) : IDisposable
         }
         if (labels.Count > 0)
             throw new InvalidInputException(
-                $"{labels[0].Name}: expected a matching image file. The image file must be named like this label file, with 'images' in place of 'labels'. Image files given: {Names(images)}."
+                $"{labels[0].Name}: expected a matching image file for this label file. The image file needs the same name, with 'images' in place of 'labels'. Image files given: {Names(images)}."
             );
         // Training rows first, in whatever order the files were named.
         return [.. pairs.OrderBy(p => DatasetSplits.OfFileName(p.Images.Name) ?? 0)];

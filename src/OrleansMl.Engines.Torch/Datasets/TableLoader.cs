@@ -60,7 +60,7 @@ internal sealed class TableLoader(
             (rows[1], rows[2]) = (0, 0);
         if (rows.Max() > int.MaxValue)
             throw new InvalidInputException(
-                $"{dataset.Id} has a split of {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."
+                $"One of the splits of {dataset.Id} has {rows.Max():N0} rows, but training supports at most {int.MaxValue:N0} rows per split."
             );
 
         List<string> columns =

@@ -20,12 +20,12 @@ internal static class LimitRejections
         return verdict.Cause switch
         {
             LimitCause.TooManyRows => new InvalidInputException(
-                $"The request exceeds the limit of {subject.RowBurst:0.#} rows per request for {who}. Split it into smaller requests."
+                $"The request has too many rows. The limit for {who} is {subject.RowBurst:0.#} rows per request. Send the rows in smaller requests."
             ),
             LimitCause.TooManyBytes => new RequestException(
                 RequestTooLarge,
                 ErrorCodes.BodyTooLarge,
-                $"The request body exceeds the limit of {subject.ByteBurst:0.#} bytes per request for {who}. Split it into smaller requests."
+                $"The request body is too large. The limit for {who} is {subject.ByteBurst:0.#} bytes per request. Send the data in smaller requests."
             ),
             LimitCause.Exhausted => RequestException.Limited(
                 ErrorCodes.QuotaExceeded,

@@ -71,7 +71,7 @@ public sealed class LabelingCompiler(
         var output = document.OutputOf(name);
         if (!ResourceName.IsValid(output))
             throw new InvalidInputException(
-                $"output: the output dataset's default name '{output}' is too long. Set 'output' to a shorter name."
+                $"output: the default dataset name '{output}' is too long. Set 'output' to a shorter name."
             );
         if (output == document.Dataset.Name)
             throw new InvalidInputException(
@@ -158,7 +158,7 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"use: '{reference}' refers to the labeling that you are saving. Specify a function from a different labeling. To reuse an earlier version of a function from the same labeling, add the version number, as in {user}:FUNCTION@1."
+                $"use: '{reference}' refers to the labeling that you are saving. Refer to another labeling, or add a version number to reuse an earlier version of a function, as in {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);

@@ -108,7 +108,7 @@ public sealed class Labelings(
         );
         if (dataset.Rows > maxRows)
             throw new InvalidInputException(
-                $"With {labeling.Functions.Count} functions and {labeling.Classes.Count} classes, a labeling can have at most {maxRows:N0} rows, but {dataset.Id} has {dataset.Rows:N0}. Label a sample, or use fewer functions."
+                $"Dataset {dataset.Id} is too large to label: it has {dataset.Rows:N0} rows. The limit is {maxRows:N0} rows for {labeling.Functions.Count} functions and {labeling.Classes.Count} classes. Label a sample, or use fewer functions."
             );
     }
 }

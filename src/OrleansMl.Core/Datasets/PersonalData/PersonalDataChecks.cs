@@ -49,7 +49,7 @@ public static class PersonalDataChecks
             var action = remembered?.GetValueOrDefault(name);
             if (PersonalDataPlan.Protects(action) && ActionOf(commit.PersonalData, name) is null)
                 throw new InvalidInputException(
-                    $"Dataset '{dataset}' protects the personal data in column '{name}' with the action '{PersonalDataPlan.Verb(action!.Value)}'. That action was not applied to the new rows. Add the rows through an import, which protects the column automatically."
+                    $"Dataset '{dataset}' requires the action '{PersonalDataPlan.Verb(action!.Value)}' for the personal data in column '{name}', but the new rows were not protected this way. Add the rows through an import, which protects the column automatically."
                 );
         }
     }

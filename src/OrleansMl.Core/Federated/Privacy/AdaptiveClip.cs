@@ -27,7 +27,7 @@ public static class AdaptiveClip
             throw new ArgumentOutOfRangeException(
                 nameof(countNoise),
                 countNoise,
-                $"adaptive clipping needs 'privacy.adaptive.count_noise' to be above {noise / 2}, which is half of 'privacy.noise'. Increase 'count_noise'. If 'count_noise' is not set, you can use more devices per round instead"
+                $"adaptive clipping needs 'privacy.adaptive.count_noise' to be above {noise / 2}, which is half of 'privacy.noise'. Set a higher 'count_noise', or use more devices per round to raise its default value"
             );
         return 1 / Math.Sqrt(1 / (noise * noise) - 1 / (4 * countNoise * countNoise));
     }

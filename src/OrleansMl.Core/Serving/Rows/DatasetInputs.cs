@@ -59,12 +59,12 @@ public sealed class DatasetInputs
                 ?? byName.GetValueOrDefault(input.Column ?? input.Name)
                 ?? (trained.Contains(input.Name) ? null : byName.GetValueOrDefault(input.Name))
                 ?? throw new InvalidInputException(
-                    $"The model's input '{input.Name}' has no matching column{(input.Column is null ? "" : $" (in training, the column was named '{input.Column}')")}; the dataset has {Names(schema)}."
+                    $"The model's input '{input.Name}' has no matching column.{(input.Column is null ? "" : $" In training, the column was named '{input.Column}'.")} The dataset has {Names(schema)}."
                 );
             columns[i] = new InputColumn(inputs[i], read(input, column));
             if (!columns[i].Fits())
                 throw new InvalidInputException(
-                    $"The model's input '{input.Name}' has the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}]{(input.Kind is ColumnKind.Date ? " (for dates)" : "")}, but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape."
+                    $"The model's input '{input.Name}' expects {(input.Kind is ColumnKind.Date ? "dates with " : "")}the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}], but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape."
                 );
         }
         return new DatasetInputs(matched, columns) { Note = note };

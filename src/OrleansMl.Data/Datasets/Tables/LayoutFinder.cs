@@ -117,7 +117,7 @@ internal static class LayoutFinder
                     : given.Count;
             if (given.Count > width || given.Any(string.IsNullOrWhiteSpace))
                 throw new InvalidInputException(
-                    $"{file}: the option 'names' takes up to {width} names, one per column; got {given.Count}{(given.Any(string.IsNullOrWhiteSpace) ? ", one of them empty" : "")}."
+                    $"{file}: the option 'names' takes up to {width} names, one per column. Got {given.Count}{(given.Any(string.IsNullOrWhiteSpace) ? ", including an empty name" : "")}."
                 );
             CheckDiffer(file, 0, [.. given]);
             return [.. given, .. new string?[width - given.Count]];

@@ -54,7 +54,7 @@ internal sealed class ExplanationRuns(
         var width = TensorElement.Elements(tensor) / values.Length;
         if (width < 1 || tensor.Shape.Count == 0 || tensor.Shape[0] != values.Length)
             throw new InvalidInputException(
-                $"model {version}: output '{output}' cannot be explained, because it does not have one non-empty row per input row. For {values.Length} input rows, the model returned the shape [{string.Join(", ", tensor.Shape)}]."
+                $"model {version}: output '{output}' cannot be explained. Expected one non-empty output row per input row ({values.Length} in total), got the shape [{string.Join(", ", tensor.Shape)}]."
             );
         var element = Target ??= Largest(tensor.Datatype, data, width);
         if (element < 0 || element >= width)
