@@ -71,7 +71,7 @@ public sealed class LabelingAnalyzer(HumanLabelReader humans, LabelingRowReader 
         List<string> names = [.. resolved.Labeling.Functions.Select(each => each.Name)];
         if (function is not null && !names.Contains(function))
             throw new InvalidInputException(
-                $"Labeling {resolved.Id} has no function '{function}'{NearestName.Hint(function, names)}"
+                $"The labeling {resolved.Id} has no function '{function}'{NearestName.Hint(function, names)}"
             );
     }
 

@@ -186,7 +186,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
     private Slot Find(string id) =>
         _slots.Find(slot => slot.Id == id)
         ?? throw new NotFoundException(
-            $"This silo has no slot '{id}': it has {string.Join(", ", _slots.Select(slot => $"'{slot.Id}'"))}."
+            $"This silo has no slot '{id}'. Its slots are: {string.Join(", ", _slots.Select(slot => $"'{slot.Id}'"))}."
         );
 
     private sealed class Slot(string id, string device, string accelerator)

@@ -25,7 +25,7 @@ internal sealed class EventTransactions(Database database)
             {
                 if (races == MaxRaces)
                     throw new ConflictException(
-                        "Publishing failed repeatedly because concurrent requests sent the same event ID with different partition keys. Always send an event ID with the same key.",
+                        "Publishing failed repeatedly because concurrent requests sent the same event ID with different partition keys. When you resend an event, use the same partition key.",
                         e
                     );
             }

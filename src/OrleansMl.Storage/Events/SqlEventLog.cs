@@ -110,7 +110,7 @@ internal sealed class SqlEventLog(
                 {
                     if (group.Topic == topic || group.Output == topic)
                         throw new ConflictException(
-                            $"Topic '{topic}' is used by consumer group '{group.Group}' as its input or output. First delete that group from topic '{group.Topic}'."
+                            $"Topic '{topic}' is the input or output of consumer group '{group.Group}'. First delete that group, which belongs to topic '{group.Topic}'."
                         );
                 }
                 foreach (var table in TopicTables)

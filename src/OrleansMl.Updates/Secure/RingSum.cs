@@ -40,7 +40,7 @@ public sealed class RingSum
     {
         if (update.Length % _width != 0 || offset < 0 || offset + update.Length / _width > Elements)
             throw new ArgumentException(
-                $"An update of {update.Length} bytes, starting at element {offset}, does not fit the secure aggregation sum. The sum has {Elements} elements of {_width} bytes each. The update must consist of complete elements within that range.",
+                $"An update of {update.Length} bytes, starting at element {offset}, does not fit the secure aggregation sum. The update must consist of complete {_width}-byte elements and lie within the sum's {Elements} elements.",
                 nameof(update)
             );
         var ring = _ring.AsSpan((int)(offset * _width), update.Length);

@@ -24,7 +24,7 @@ public sealed partial class SecureClient
             || survivors.Concat(gone).Any(device => Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} neighbours that sent updates and {gone.Length} that dropped out. At least {neighbours.Threshold} neighbours must have sent updates. A neighbour that sent an update must not also be listed as dropped out."
+                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. According to the list, {survivors.Length} neighbours sent updates (at least {neighbours.Threshold} are required) and {gone.Length} dropped out. Every listed device must be a known neighbour, and none may be in both groups."
             );
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = received.Rows("shares", known.Length, width).Span;
@@ -83,7 +83,7 @@ public sealed partial class SecureClient
                 right++;
         if (right < threshold)
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because too few devices confirmed the list of participants in {_group.Name}. Only {right} other devices signed the same list of participants, but {threshold} are required."
+                $"This device will not reveal its secret shares, because too few other devices signed the same list of participants in {_group.Name}. Expected at least {threshold} valid signatures, got {right}."
             );
         return (
             [.. survivors.Where(device => device != _device)],

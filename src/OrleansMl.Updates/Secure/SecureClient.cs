@@ -55,7 +55,7 @@ public sealed partial class SecureClient : IDisposable
         ArgumentNullException.ThrowIfNull(group);
         if (group.Active && identity?.ProofBytes != group.ProofBytes)
             throw new ArgumentException(
-                $"{group.Name} uses secure aggregation in the mode 'active'. This mode requires the device to prove its identity. Supply a device identity that produces identity proofs of {group.ProofBytes} bytes.",
+                $"{group.Name} uses secure aggregation in 'active' mode, so the device must prove its identity. Supply a device identity whose proofs are {group.ProofBytes} bytes long.",
                 nameof(identity)
             );
         _group = group;

@@ -29,7 +29,7 @@ public sealed partial class SecureServer
                     var place = _roster.PlaceOf(of);
                     if (place < 0 || _roster.Holder(own, place) < 0 || !Took(SecureStep.Shares, of))
                         throw new InvalidDataException(
-                            $"Device {device} returned a secret share that it was never given. The share is for the secret of device {of}."
+                            $"Device {device} returned a share of device {of}'s secret, but was never given that share."
                         );
                 }
                 break;

@@ -45,7 +45,7 @@ internal sealed class JsonTable : IForeignTable
         Names = [.. order.Where(n => !_nested.Contains(n))];
         if (count > 0 && Names.Count == 0)
             throw new InvalidInputException(
-                $"{name}: every field of the JSON records is a nested array or object. Nested values cannot be imported as columns. Provide an array of objects or one object per line. In each object, the keys must be column names and the values must be scalars."
+                $"{name}: every field of the JSON records is a nested array or object, which cannot be imported as a column. Provide flat objects that map column names to scalar values, either in an array or one per line."
             );
         for (var i = 0; i < Names.Count; i++)
             _places[Names[i]] = i;

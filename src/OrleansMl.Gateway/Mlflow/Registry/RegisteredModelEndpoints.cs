@@ -141,7 +141,7 @@ internal static class RegisteredModelEndpoints
         // Services outside the cluster load models by name, and an unreviewed model could take a name that became free.
         if (fullName != model.Record.Name && model.State.Review.IsRequired)
             throw new ConflictException(
-                $"{model.Id} requires approval, so it cannot be renamed. After a rename, an unapproved model could take the old name. Ask an administrator to stop requiring approval first."
+                $"{model.Id} requires approval, so it cannot be renamed. Renaming would let an unapproved model take over the old name. Ask an administrator to turn off the approval requirement first."
             );
         if (fullName != model.Record.Name)
             await RequireUnusedAsync(call, name);

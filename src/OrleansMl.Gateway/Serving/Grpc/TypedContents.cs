@@ -35,7 +35,7 @@ internal static class TypedContents
         {
             if (other != field && count > 0)
                 throw new InvalidInputException(
-                    $"input '{name}': {datatype} values must be sent in the field {field}, but the request has {count} in the field {other}."
+                    $"input '{name}': {datatype} values must be sent in the field '{field}'. The request has {count} value(s) in the field '{other}'."
                 );
         }
         var given = Counts(contents).First(counted => counted.Field == field).Count;

@@ -139,7 +139,7 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         var rows = values.FirstOrDefault()?.Count ?? 0;
         if (values.FindIndex(column => column.Count != rows) is >= 0 and var odd)
             throw new InvalidInputException(
-                $"{form}: all columns must have the same length, but '{names[0]}' has {rows} values and '{names[odd]}' has {values[odd].Count} values."
+                $"{form}: all columns must have the same length. Column '{names[0]}' has {rows} values, but column '{names[odd]}' has {values[odd].Count} values."
             );
 
         var byPosition = IsByPosition(names);

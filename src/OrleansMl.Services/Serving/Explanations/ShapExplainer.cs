@@ -60,7 +60,7 @@ public sealed class ShapExplainer(
             );
         if (request.Samples is < 1 or > MaxOrders)
             throw new InvalidInputException(
-                $"samples: expected 1 to {MaxOrders:N0}, got {request.Samples}."
+                $"samples: expected 1 to {MaxOrders:N0} samples per row, got {request.Samples}."
             );
 
         try
@@ -177,7 +177,7 @@ public sealed class ShapExplainer(
         var limit = options.Value.MaxShapEvaluations;
         if (perRow * job.Count > limit)
             throw new InvalidInputException(
-                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. {CostOption} limits a request to {limit:N0} predictions. That limit allows {limit / perRow:N0} rows. This request has {job.Count:N0} rows. Send fewer rows at a time, or use fewer background rows or samples."
+                $"instances: estimating this model's SHAP values takes {perRow:N0} predictions per row. {CostOption} limits a request to {limit:N0} predictions, which is enough for {limit / perRow:N0} rows. This request has {job.Count:N0} rows. Send fewer rows at a time, or use fewer background rows or samples."
             );
         return new SampledShap(problem, inputs => Predict(job, inputs), batchRows).Compute(
             job.Request.Samples,

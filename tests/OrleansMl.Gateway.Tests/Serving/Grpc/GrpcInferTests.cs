@@ -178,7 +178,7 @@ public sealed class GrpcInferTests(GatewayCluster cluster)
         await Check(
             r => r.Inputs[0].Contents.IntContents.Add(1),
             StatusCode.InvalidArgument,
-            "FP32 values must be sent in the field fp32_contents, but the request has 1 in the field int_contents"
+            "FP32 values must be sent in the field 'fp32_contents'. The request has 1 value(s) in the field 'int_contents'"
         );
         await Check(r => r.Inputs[0].Datatype = "FP33", StatusCode.InvalidArgument, "'FP33'");
         await Check(
