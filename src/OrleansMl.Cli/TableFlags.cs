@@ -31,7 +31,7 @@ internal static class TableFlags
         );
         var names = command.Option<string?>(
             "--names A,B,…",
-            "Column names for a file without a header row. If the file has a header row, pass --header true, and these names replace the names in that row."
+            "Column names for a file without a header row. To rename the columns of a file that has a header row, also pass --header true."
         );
         var skipLines = command.Option<int?>(
             "--skip-lines N",
@@ -43,7 +43,7 @@ internal static class TableFlags
         );
         var keepWords = command.Option<bool?>(
             "--keep-words",
-            "In text columns, do not treat strings such as NA as missing values."
+            "Keep strings like 'NA' in text columns instead of reading them as missing values."
         );
         var sheet = command.Option<string?>(
             "--sheet NAME",

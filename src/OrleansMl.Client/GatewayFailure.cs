@@ -56,7 +56,7 @@ internal static class GatewayFailure
             : new OrleansMlException(
                 response.StatusCode,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"{call} returned {(int)response.StatusCode} {response.ReasonPhrase} with an unrecognized body. Is {response.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} an OrleansMl gateway?"
+                $"{call} returned {(int)response.StatusCode} {response.ReasonPhrase} with an unrecognized body. Check that {response.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} is the address of an OrleansMl gateway."
             )
             {
                 Failure = FailureOf(response.StatusCode),

@@ -184,7 +184,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. The request may have been executed. Retry with the same id, so that the change is not applied twice.",
+                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. The request may have been executed. If you retry, use the same ID so that the change is not applied twice.",
                 innerException: e
             );
         }
@@ -195,7 +195,7 @@ internal sealed class GatewayTransport : IDisposable
                 OrleansMlErrorCodes.Unavailable,
                 state is { MayBeDone: true, Call.IsRepeatable: false }
                     ? $"{state.Call} got no response: {state.LastFailure}. The request was not retried, because it may have been executed."
-                    : $"{state.Call} reached no gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Check that a silo is running at the gateway address.",
+                    : $"{state.Call} could not reach a gateway after {Retries.Count(state.Tries)}: {state.LastFailure}. Check that a silo is running at the gateway address.",
                 innerException: e
             );
         }

@@ -124,7 +124,7 @@ public sealed class OrleansMlClientOptions
             && Endpoints.FirstOrDefault(e => e.Scheme == "https") is { } secure
         )
             throw new InvalidInputException(
-                $"{nameof(Discovery)}: {Discovery} supports only http addresses, got '{secure}'. DNS discovery connects by IP address, so https would fail: the server's TLS certificate is issued for a host name."
+                $"{nameof(Discovery)}: {Discovery} supports only http addresses, got '{secure}'. DNS discovery connects by IP address, which would not match the host name in the server's TLS certificate."
             );
         Hedging?.Validate();
         Breaker?.Validate();

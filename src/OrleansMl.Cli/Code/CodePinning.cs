@@ -25,7 +25,7 @@ internal static class CodePinning
             var path = Path.Combine(Path.GetDirectoryName(file) ?? "", written);
             if (!Path.Exists(path))
                 throw new FileNotFoundException(
-                    $"code: '{path}' was not found. Paths are relative to the folder of '{file}'.",
+                    $"code: '{path}' was not found. Code paths are relative to the folder that contains '{file}'.",
                     path
                 );
 

@@ -26,7 +26,7 @@ internal sealed class NotebookArguments
         _inferred = Add(
             "-p",
             "--parameter NAME=VALUE",
-            "A notebook parameter; repeatable. Numbers and the values True, False and None keep their types instead of becoming strings."
+            "A notebook parameter; repeatable. The value is passed as a string unless it is a number, True, False or None."
         );
         _strings = Add(
             "-r",

@@ -27,7 +27,7 @@ internal static class DatasetImportCommand
         );
         var files = command.Argument<string[]>(
             "FILES",
-            "The files, all in the same format: CSV, Excel (.xlsx), JSON, Parquet or IDX (optionally gzipped). IDX files named train-… and t10k-… become the train and test splits.",
+            "The files, all in the same format: CSV, Excel (.xlsx), JSON, Parquet or IDX (optionally gzipped). IDX files named train-… form the train split, and those named t10k-… form the test split.",
             ArgumentArity.OneOrMore
         );
         var format = command.Option<string?>(

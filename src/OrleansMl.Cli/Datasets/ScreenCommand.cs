@@ -37,7 +37,7 @@ internal static class ScreenCommand
         );
         var saveAs = command.Option<string?>(
             "--save-as DATASET",
-            "Save a cleaned dataset under this name. Cleaning removes poisoned rows. Cleaning also removes training rows that are probably mislabeled."
+            "Save a cleaned copy of the dataset under this name. The copy omits poisoned rows and any training rows that are probably mislabeled."
         );
         return command.Runs(async session =>
         {

@@ -67,11 +67,11 @@ internal static class ValidationCommands
         var dataset = DatasetCommand.Dataset(command);
         var against = command.Option<string?>(
             "--against DATASET",
-            "The dataset version to compare with. Default: the most recent earlier version that is not blocked."
+            "The dataset version to compare with. Default: the previous version, skipping blocked versions."
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Mark the dataset version as blocked if it has a blocking anomaly, and as passed otherwise."
+            "Record the result on the dataset version: blocked if validation finds a blocking anomaly, passed if not."
         );
         return command.Runs(async session =>
         {
@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version. The dataset's latest version then excludes the rows that the blocked version added."
+                "Block a dataset version. The rows added by the blocked version are then excluded from the dataset's latest version."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );

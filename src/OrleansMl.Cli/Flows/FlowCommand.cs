@@ -198,11 +198,11 @@ internal static class FlowCommand
         values.Aliases.Add("--value");
         var from = command.Option<string?>(
             "--from STEP",
-            "Start at this step. Steps before the starting step are not run again; their results come from an earlier run."
+            "Start at this step, and reuse an earlier run's results for the preceding steps."
         );
         var of = command.Option<string?>(
             "--of RUN",
-            "The earlier run that supplies the results of the steps that --from skips. Default: the latest."
+            "With --from, reuse the results of this run. Default: the latest run."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         var id = command.Option<string?>(

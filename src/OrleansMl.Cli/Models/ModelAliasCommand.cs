@@ -44,7 +44,7 @@ internal static class ModelAliasCommand
             var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             if (reference is not null)
                 throw new InvalidInputException(
-                    $"'{session.Get(model)}' includes a version or alias. Specify only the model name, and pass the version as the third argument."
+                    $"'{session.Get(model)}' includes a version or alias. Pass the model name, the alias and the version as separate arguments."
                 );
             var moved = session.Get(version) is { } number
                 ? await session.Client.Models.MoveAliasAsync(

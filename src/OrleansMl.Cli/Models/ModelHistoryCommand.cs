@@ -12,7 +12,7 @@ internal static class ModelHistoryCommand
     {
         var command = new Command(
             "history",
-            "Evaluate every model version on the rows that each dataset version added. The scores show whether new data helped and whether the model forgot earlier data."
+            "Evaluate each version of a model, with rows grouped by the dataset version that added them. The scores show whether new data helped and whether the model forgot earlier data."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var limit = command.Option(

@@ -10,7 +10,7 @@ internal static class RepositoryCommands
     {
         var command = new Command(
             "index",
-            "List all versions with their load state. If a version is not loaded, the list shows why."
+            "List all model versions, showing whether each is loaded and, if not, why."
         );
         var ready = command.Option<bool>("--ready", "Only versions that are ready.");
         command.Examples("oml model index", "oml model index --ready");

@@ -64,7 +64,7 @@ internal static class TrafficCommand
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section. If the serving policy has no traffic section, requests go to the version with the alias 'champion'. If the model has no champion, requests go to the latest version."
+            "Remove the traffic section. Requests then go to the version with the alias 'champion', or to the latest version if there is no champion."
         );
         var force = command.Option<bool>(
             "--force",

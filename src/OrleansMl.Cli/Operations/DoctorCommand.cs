@@ -16,7 +16,7 @@ internal static class DoctorCommand
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. If the silo is running, 'oml doctor' reads the configuration from that silo's arguments and environment variables. The default is the folder 'oml-data'. If that folder does not exist, the installed service's data folder is used."
+            "The silo's data folder. Default: 'oml-data' if it exists, or else the data folder of the installed service. If the silo is running, the checks use its arguments and environment variables."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(

@@ -21,7 +21,7 @@ internal static class SiloLocator
                 : [candidate];
         }
         throw new InvalidInputException(
-            $"no silo program found: install the .NET tool OrleansMl or the package orleansml, build it (dotnet build -c Release src/{Name}), or set OML_SILO to its path. Searched: {string.Join(", ", candidates)}"
+            $"no silo program found. Install the .NET tool OrleansMl or the package orleansml, or run 'dotnet build -c Release src/{Name}'. If you already have the program, set OML_SILO to its path. Paths searched: {string.Join(", ", candidates)}"
         );
     }
 

@@ -24,7 +24,7 @@ internal static class ReportCommand
         var requestOf = ReportFlags.AddTo(command);
         var against = command.Option<string?>(
             "--against VERSION",
-            "Compare the report with that of another version, given by number or alias. To compare the report with another model's report, write NAME@VERSION."
+            "Compare with the report of another version, given by number or alias. For a version of a different model, write NAME@VERSION."
         );
         var export = command.Option<string?>(
             "--export DIR",

@@ -65,7 +65,7 @@ internal static class AutoCommand
         );
         var features = command.Option<string[]>(
             "--features VIEW",
-            "A feature view whose features are added by a point-in-time join; repeatable or comma-separated."
+            "Add the features of this feature view, using a point-in-time join; repeatable or comma-separated."
         );
         var excluded = command.Option<string[]>(
             "--exclude-models FAMILY",

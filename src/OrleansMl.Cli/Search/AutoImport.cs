@@ -63,7 +63,7 @@ internal sealed class AutoImport(
             Print(decision);
         if (manifest.Anomalies.Any(anomaly => anomaly.Blocks))
             throw new InvalidInputException(
-                $"{manifest.Id} is blocked because it failed the dataset's validation rules (expectations). If the version's rows are correct, run 'oml dataset unblock {manifest.Id} --reason WHY' and then 'oml auto {dataset}'."
+                $"{manifest.Id} is blocked because it failed validation against the dataset's expectations. If the data is correct, run 'oml dataset unblock {manifest.Id} --reason WHY'. Then run 'oml auto {dataset}'."
             );
 
         if (latest is not null)

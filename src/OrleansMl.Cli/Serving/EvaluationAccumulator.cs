@@ -154,7 +154,7 @@ internal sealed class EvaluationAccumulator(
                 var predicted =
                     example.Label
                     ?? throw new InvalidInputException(
-                        $"the model returned no label for '{output.Output.Name}' to compare with the ground truth."
+                        $"the model returned no label for the output '{output.Output.Name}', so the prediction cannot be compared with the ground truth."
                     );
                 Confusion!.Add(label, predicted);
                 _hits.Add(1, label == predicted, target: true);

@@ -33,7 +33,7 @@ internal static class PipelineCommand
         var file = Document(command);
         var expected = command.Option<int?>(
             "--expected",
-            "Save only if the pipeline's latest version has this number. Use 0 to save only if the pipeline does not exist yet."
+            "Save the pipeline only if it is still at this version. Use 0 to save only if the pipeline does not exist yet."
         );
         command.Examples("oml pipeline save fashion-cascade examples/pipeline-cascade.yaml");
         return command.Runs(async session =>
@@ -113,7 +113,7 @@ internal static class PipelineCommand
     private static Argument<string> Name(Command command) =>
         command.Argument<string>(
             "PIPELINE",
-            "The pipeline's name. With 'oml pipeline show', you can select a version by writing NAME@VERSION."
+            "The pipeline's name. 'oml pipeline show' also accepts NAME@VERSION."
         );
 
     private static Argument<string> Document(Command command) =>

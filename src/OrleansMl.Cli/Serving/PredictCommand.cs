@@ -53,7 +53,7 @@ internal static class PredictCommand
         );
         var baseline = command.Option(
             "--baseline",
-            "The baseline for --explain: either each feature's mean in the training data, or zero.",
+            "The baseline for --explain. 'mean' uses each feature's mean in the training data, and 'zero' uses 0.",
             otherwise: "mean"
         );
         baseline.AcceptOnlyFromAmong("mean", "zero");
@@ -167,7 +167,7 @@ internal static class PredictCommand
         {
             if (index < 0 || index >= file.Count)
                 throw new InvalidInputException(
-                    $"--index: expected 0 to {file.Count - 1}, got {index}: '{path}' contains {file.Count} images."
+                    $"--index: expected 0 to {file.Count - 1}, got {index}. The file '{path}' contains {file.Count} images."
                 );
         }
         var response = await client.PredictAsync(

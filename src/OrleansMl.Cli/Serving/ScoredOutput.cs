@@ -59,7 +59,7 @@ internal sealed record ScoredOutput(
             && output.Datatype.StartsWith("FP", StringComparison.Ordinal);
         if (isNumber && output is { Dimensions: not null, Shape: [_, > 1 and var width] })
             throw new InvalidInputException(
-                $"the model's output '{output.Name}' has {width} values per row, so the output cannot be compared with a single ground-truth column. If these values are class scores, import the model with --labels."
+                $"the model's output '{output.Name}' has {width} values per row and cannot be compared with a single ground-truth column. If the output holds class scores, import the model with --labels."
             );
 
         var answers = signature.Outputs.Count(o =>

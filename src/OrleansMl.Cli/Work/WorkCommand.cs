@@ -112,7 +112,7 @@ internal static class WorkCommand
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "Run the task on a training silo, in a compute slot that has this accelerator. By default, the task runs in a separate slot reserved for tasks of the same kind."
+            "Run the task on a training silo, in a compute slot that has this accelerator. Without this option, the task runs in a slot reserved for its task kind."
         );
         accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(

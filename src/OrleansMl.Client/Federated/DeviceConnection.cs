@@ -77,7 +77,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
             : throw new OrleansMlException(
                 HttpStatusCode.OK,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"Checksum mismatch after the download. The weights have the SHA-256 {hash}, expected {expected.Sha256}."
+                $"Checksum mismatch after the download. The weights have the SHA-256 {hash} instead of {expected.Sha256}."
             );
 
         async Task<byte[]?> DownloadAsync()

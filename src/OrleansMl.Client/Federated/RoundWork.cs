@@ -173,7 +173,7 @@ internal sealed class RoundWork(
     {
         if (steps < 1)
             throw new ArgumentException(
-                $"The strategy {_plan.Strategy} requires {nameof(LocalUpdate.Steps)} (the number of training steps taken) to be at least 1, got {steps}.",
+                $"The strategy {_plan.Strategy} requires at least one training step, but the update's {nameof(LocalUpdate.Steps)} property is {steps}.",
                 nameof(steps)
             );
         var rate = (float)(1 / (steps * _plan.Work!.LearningRate));

@@ -34,7 +34,7 @@ internal static class ClassOutputs
         var predicted = PredictedLabels(outputs, count);
         if (predicted is null && (probabilities is null || labels.Count == 0))
             throw new InvalidOperationException(
-                $"the model's outputs ({string.Join(", ", outputs.Select(o => $"{o.Name} {o.Datatype}[{string.Join(',', o.Shape)}]"))}) are not a classifier's outputs. Call the model with raw tensors instead."
+                $"class predictions cannot be read from the model's outputs: {string.Join(", ", outputs.Select(o => $"{o.Name} {o.Datatype}[{string.Join(',', o.Shape)}]"))}. Call the model with raw tensors instead."
             );
         var predictions = new ClassPrediction[count];
         for (var i = 0; i < count; i++)

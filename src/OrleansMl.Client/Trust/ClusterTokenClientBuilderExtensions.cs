@@ -20,7 +20,7 @@ public static class ClusterTokenClientBuilderExtensions
             var tokens =
                 provider.GetService<ITokensClient>()
                 ?? throw new InvalidOperationException(
-                    "UseOrleansMlToken() needs an OrleansMl client, which it uses to request tokens. Call services.AddOrleansMlClient(…), or pass an OrleansMlClient."
+                    "UseOrleansMlToken() needs an OrleansMl client to request tokens. Register one with services.AddOrleansMlClient(…), or pass an OrleansMlClient as an argument."
                 );
             return new ClusterTokenSource(
                 async cancellationToken =>

@@ -58,7 +58,7 @@ internal sealed class SimulationExamples
         );
         if (classes.ItemSize != 1 || classes.Count != images.Count || images.Count == 0)
             throw new InvalidInputException(
-                $"'{data.Images}' contains {images.Count} images, but the labels in '{data.Classes}' have shape [{string.Join(',', classes.Shape)}]: expected one class per image."
+                $"'{data.Images}' contains {images.Count} images, but the labels in '{data.Classes}' have shape [{string.Join(',', classes.Shape)}]. There must be at least one image, and exactly one label per image."
             );
         var count = data.Most == 0 ? images.Count : Math.Min(data.Most, images.Count);
         var pixels = new float[count * images.ItemSize];

@@ -54,7 +54,7 @@ internal static class ManualLabelCommands
         var name = Name(command);
         var row = command.Argument<string>(
             "ROW",
-            "The ID of the row to label. If the labeling has a single key column, you can pass the row's value in that column instead of the row ID."
+            "The ID of the row to label. You can pass the row's key instead if the labeling has a single key column."
         );
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "Which batch of labeled rows to check for wrong labels, starting at 1. Labeled rows are checked in batches of about 20,000.",
+            "Check this batch of labeled rows for wrong labels. Batches are numbered from 1 and hold about 20,000 rows each.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);
@@ -161,7 +161,7 @@ internal static class ManualLabelCommands
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
-            "A CSV, Excel, JSON or Parquet file of labels. The file must identify rows by row_id or by the labeling's key columns."
+            "A CSV, Excel, JSON or Parquet file of labels. To identify the rows, the file must have either a row_id column or the labeling's key columns."
         );
         var column = command.Option<string?>(
             "--column NAME",

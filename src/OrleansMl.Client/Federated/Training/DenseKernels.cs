@@ -260,7 +260,7 @@ internal static class DenseKernels
     {
         if (values != expected)
             throw new ArgumentException(
-                $"A matrix has {values} values, expected {expected}.",
+                $"Expected a matrix of {expected} values, got {values}.",
                 nameof(values)
             );
     }

@@ -90,7 +90,7 @@ internal sealed partial class InferenceTries
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Unavailable,
-                $"{call} stopped after {Retries.Count(call.Tries)}. Every endpoint has failed recently, so the client is skipping all of them for now. Last error: {call.LastFailure}.",
+                $"{call} stopped after {Retries.Count(call.Tries)}. All endpoints have failed recently, so the client has paused its requests. Last error: {call.LastFailure}.",
                 innerException: e
             )
             {

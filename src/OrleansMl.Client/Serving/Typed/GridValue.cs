@@ -24,7 +24,7 @@ internal sealed class GridValue<T, TArray> : TensorValue<TArray>
     {
         if (row.Length != typeof(TArray).GetArrayRank())
             throw new InvalidOperationException(
-                $"a row of shape [{string.Join(',', row.ToArray())}] can't be converted to {typeof(TArray).Name}: the number of dimensions differs."
+                $"a row of shape [{string.Join(',', row.ToArray())}] can't be converted to {typeof(TArray).Name}, which has a different number of dimensions."
             );
         var array = Array.CreateInstance(typeof(T), row.ToArray());
         var bytes = Bytes(array);

@@ -41,7 +41,7 @@ internal sealed class InputColumn<TRow, TValue>(
             );
             if (row is not null && !row.AsSpan().SequenceEqual(mine))
                 throw new InvalidInputException(
-                    $"{_place} of row {i} has the shape [{string.Join(',', mine)}], but the preceding rows have [{string.Join(',', row)}]: all rows of a call must have the same shape."
+                    $"{_place} of row {i} has the shape [{string.Join(',', mine)}], but the preceding rows have [{string.Join(',', row)}]. All rows in a call must have the same shape."
                 );
             row = mine;
             _value.Write(value, buffer);

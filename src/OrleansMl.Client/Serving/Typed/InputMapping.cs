@@ -42,7 +42,7 @@ internal sealed class InputMapping<TRow>
         }
         if (model.Inputs.FirstOrDefault(input => !taken.Contains(input.Name)) is { } missing)
             throw new InvalidInputException(
-                $"The type {typeof(TRow).Name} has no property for the input {ModelText.Of(missing)} of {name}."
+                $"The type {typeof(TRow).Name} has no property for the input {ModelText.Of(missing)}, which the model {name} requires."
             );
         _columns = [.. columns];
     }

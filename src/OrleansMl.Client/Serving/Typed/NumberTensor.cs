@@ -45,7 +45,7 @@ internal static class NumberTensor
             "FP32" => To<T, float>(values, tensor),
             "FP64" => To<T, double>(values, tensor),
             _ => throw new InvalidInputException(
-                $"{ModelText.Of(tensor)} does not accept numbers{(tensor.Datatype == "BF16" ? ", because .NET has no BF16 type. Pass the raw bytes in a tensor instead" : "")}."
+                $"The input {ModelText.Of(tensor)} does not accept numbers{(tensor.Datatype == "BF16" ? ", because .NET has no BF16 type. Pass the raw bytes in a tensor instead" : "")}."
             ),
         };
 
@@ -69,7 +69,7 @@ internal static class NumberTensor
                 : T.CreateSaturating(converted[i]) != values[i];
             if (isLost)
                 throw new InvalidInputException(
-                    $"The value {values[i]} (element {i}) is not a valid {tensor.Datatype}, the type of the input {ModelText.Of(tensor)}."
+                    $"The value {values[i]} (element {i}) is not a valid {tensor.Datatype} value for the input {ModelText.Of(tensor)}."
                 );
         }
         return MemoryMarshal.AsBytes(converted.AsSpan()).ToArray();

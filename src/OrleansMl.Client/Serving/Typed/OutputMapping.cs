@@ -70,7 +70,7 @@ internal sealed class OutputMapping<TRow>
             .MaxBy(c => c.GetParameters().Length);
         if (constructor is null && !typeof(TRow).IsValueType)
             throw new InvalidInputException(
-                $"{typeof(TRow).Name} has no usable public constructor. Each constructor parameter must correspond to a property, and that property must be mapped to a model output."
+                $"{typeof(TRow).Name} has no usable public constructor. Each constructor parameter must match a property that maps to a model output."
             );
         var parameters = constructor?.GetParameters() ?? [];
         var made = constructor is null

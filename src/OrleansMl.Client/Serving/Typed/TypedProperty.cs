@@ -41,7 +41,7 @@ internal sealed record TypedProperty(
             var (datatype, value) =
                 TensorTypes.Of(property.PropertyType)
                 ?? throw new InvalidInputException(
-                    $"{type.Name}.{property.Name} is {property.PropertyType.Name}, which can't be mapped to a tensor: expected bool, a number, string, an array of these (multidimensional for numbers), Memory<T> or ReadOnlyMemory<T>. To exclude it, use [Tensor(Ignore = true)]."
+                    $"{type.Name}.{property.Name} is {property.PropertyType.Name}, which can't be mapped to a tensor. Supported types are bool, numeric types, string, arrays of these types, Memory<T> and ReadOnlyMemory<T>. Numeric arrays may be multidimensional. To exclude the property, use [Tensor(Ignore = true)]."
                 );
             found.Add(
                 new TypedProperty(property, attribute?.Name, attribute?.Shape, datatype, value)
@@ -71,12 +71,12 @@ internal sealed record TypedProperty(
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(
-                $"The model {name} has no {kind} '{Tensor ?? Property.Name}' for the property {Place}. The model {verb} {ModelText.Of(tensors)}. Set the property's tensor name with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
+                $"The model {name} has no {kind} '{Tensor ?? Property.Name}'; it {verb} {ModelText.Of(tensors)}. Map the property {Place} to another tensor with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
             );
         return tensor.Datatype == Datatype
             ? tensor
             : throw new InvalidInputException(
-                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}). It maps to the {kind} {ModelText.Of(tensor)} of the model {name}, whose elements correspond to {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"}."
+                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. That tensor's elements correspond to {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"}."
             );
     }
 
