@@ -74,7 +74,7 @@ internal static class SubscriptionCommand
         );
         var position = command.Argument<string>(
             "POSITION",
-            "The new read position: earliest, latest, a time (ISO 8601), or a comma-separated position for each partition."
+            "The new read position: earliest, latest, a time (ISO 8601), or a comma-separated list with one position per partition."
         );
         var recompute = command.Option<bool>(
             "--recompute",

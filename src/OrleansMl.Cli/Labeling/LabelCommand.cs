@@ -166,7 +166,7 @@ internal static class LabelCommand
     {
         var command = new Command(
             "rm",
-            "Delete a labeling with its manual labels. Labeled datasets are kept."
+            "Delete a labeling definition and all of its manual labels. Labeled datasets are kept."
         );
         var name = Name(command);
         command.Examples($"oml label rm {Example}");

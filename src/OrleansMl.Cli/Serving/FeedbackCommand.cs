@@ -27,7 +27,7 @@ internal static class FeedbackCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A JSON array of outcomes; - is standard input. Each outcome is an object with the fields 'prediction' and 'value'. If you have no prediction ID, replace the field 'prediction' with the fields 'version' and 'id'."
+            "A JSON array of outcomes; - is standard input. Each outcome is an object with the fields 'prediction' and 'value'. Instead of 'prediction', you can send 'version' (the model version) and 'id' (any unique name for the outcome)."
         );
         command.Examples(
             "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",

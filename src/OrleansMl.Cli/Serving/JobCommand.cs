@@ -99,7 +99,7 @@ internal static class JobCommand
         var id = Id(command);
         var target = command.Argument<string>(
             "TARGET",
-            "Where to save the result. If the job ran a single prediction request, give a JSON file name. If the job scored a dataset, give a folder for the Parquet files."
+            "Where to save the result. The result of a single prediction request is saved as one JSON file. The result for a dataset is saved as a folder of Parquet files."
         );
         command.Examples("oml job result JOB response.json", "oml job result JOB scored/");
         return command.Runs(async session =>

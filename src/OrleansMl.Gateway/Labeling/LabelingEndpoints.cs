@@ -57,7 +57,7 @@ internal static class LabelingEndpoints
             .MapDelete("/{labeling}", DeleteAsync)
             .Needs(Permission.Operate)
             .Audited("labeling.delete", "labeling", "labeling")
-            .WithSummary("Delete a labeling with its manual labels");
+            .WithSummary("Delete a labeling definition and all of its manual labels");
     }
 
     private static async Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context)

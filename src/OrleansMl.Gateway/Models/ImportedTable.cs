@@ -63,7 +63,7 @@ internal static class ImportedTable
                 output.Shape is [_, var width] && width == signature.ClassLabels.Count
             )
             ?? throw new InvalidInputException(
-                $"target: the model cannot be evaluated against '{target}'. Evaluation needs an output with one value per row, and the model has none. If the model returns class scores, also pass its class labels."
+                $"target: none of the model's outputs can be compared with the column '{target}'. Expected an output with one value per row. If the model returns one score per class, pass the class names with --labels."
             );
         return signature with
         {

@@ -233,7 +233,7 @@ internal sealed class CodeAttempt(
         catch (JsonException error)
         {
             throw new IOException(
-                $"{Expected}, without NaN or Infinity. The JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1} is invalid.",
+                $"{Expected}, got invalid JSON at line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}. JSON does not allow NaN or Infinity.",
                 error
             );
         }

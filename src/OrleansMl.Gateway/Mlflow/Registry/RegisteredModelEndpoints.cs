@@ -136,7 +136,7 @@ internal static class RegisteredModelEndpoints
         );
         if (call.Scope.ProjectOf(name) != project)
             throw new InvalidInputException(
-                $"The model belongs to project '{project}', but the name '{name}' belongs to project '{call.Scope.ProjectOf(name)}'. Models cannot move between projects. Copy the model's versions to the other project instead."
+                $"Renaming the model to '{name}' would move it from project '{project}' to project '{call.Scope.ProjectOf(name)}'. Models cannot move between projects. Create a model with the new name, and copy the versions to it."
             );
         // Services outside the cluster load models by name, and an unreviewed model could take a name that became free.
         if (fullName != model.Record.Name && model.State.Review.IsRequired)

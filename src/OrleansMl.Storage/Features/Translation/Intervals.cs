@@ -61,7 +61,7 @@ internal static partial class Intervals
         return microseconds == 0 && double.IsInteger(months) && Math.Abs(months) < int.MaxValue
             ? TypedSql.Constant(SqlType.Months, (long)months)
             : throw new SqlExpressionException(
-                $"the interval {SqlExpressionException.Show(text)} mixes months with days or hours; add each unit separately, as in day + INTERVAL 1 MONTH + INTERVAL 2 DAY"
+                $"the interval {SqlExpressionException.Show(text)} mixes months with days or hours; use one interval per unit, for example: order_date + INTERVAL 1 MONTH + INTERVAL 2 DAY"
             );
 
         double Clock(string part) =>
