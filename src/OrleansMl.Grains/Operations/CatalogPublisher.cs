@@ -14,7 +14,8 @@ internal sealed partial class CatalogPublisher(
 {
     // Bounds how long a row stays stale after the catalogue recovers from an outage.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
-    private Func<CatalogChange>? _pending;
+    private Func<CatalogChange>? _latest;
+    private long _changes;
     private IGrainTimer? _retry;
 
     /// <summary>Creates a publisher from within a grain's constructor.</summary>
@@ -22,7 +23,7 @@ internal sealed partial class CatalogPublisher(
         : this(grain.GrainContext, catalog, logger) { }
 
     /// <summary>Whether every change published so far has been written.</summary>
-    public bool IsCurrent => _pending is null;
+    public bool IsCurrent { get; private set; } = true;
 
     /// <summary>
     /// Writes the row, building it at write time. A failure is retried and not thrown, because the caller's state is
@@ -30,7 +31,9 @@ internal sealed partial class CatalogPublisher(
     /// </summary>
     public async Task PublishAsync(Func<CatalogChange> change)
     {
-        _pending = change;
+        _latest = change;
+        _changes++;
+        IsCurrent = false;
         if (await TryAsync(CancellationToken.None))
             return;
 
@@ -63,9 +66,10 @@ internal sealed partial class CatalogPublisher(
 
     private async Task<bool> TryAsync(CancellationToken cancellationToken)
     {
-        if (_pending is not { } change)
+        if (IsCurrent || _latest is not { } change)
             return true;
 
+        var changesBefore = _changes;
         try
         {
             var (kind, key, row) = change();
@@ -74,10 +78,9 @@ internal sealed partial class CatalogPublisher(
             else
                 await catalog.UpsertAsync(row, cancellationToken);
 
-            // A newer change may have arrived during the write.
-            if (_pending == change)
-                _pending = null;
-            return _pending is null;
+            // If a newer change arrived during the write, this older row may have overwritten it.
+            IsCurrent = _changes == changesBefore;
+            return IsCurrent;
         }
         catch (Exception error)
         {

@@ -173,10 +173,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         RequireExisting();
         var course = State.Course.Cancel(Now);
         if (course != State.Course)
-        {
             await CommitAsync(State, course);
-            await _services.TryAsync(Pool.RemoveAsync(Key, cancellationToken), Key);
-        }
+
+        await DequeueIfCancelledAsync();
         return await DescribeAsync(cancellationToken);
     }
 
@@ -313,6 +312,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         {
             if (State.ExpiresAt > Now)
                 return;
+            await DequeueIfCancelledAsync();
             await References.ReleaseAsync(Owner, CancellationToken.None);
             await ReleaseInputsAsync();
             if (Expire() is { } retained)
@@ -354,11 +354,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     /// <summary>Persists the state, updates the catalogue and notifies waiters. Schedules expiry if the task has just ended.</summary>
     protected virtual async Task CommitAsync(TState next, WorkStateMachine course)
     {
+        // Computed before the reminder is registered, so that the task has expired at the reminder's first tick.
+        var expiresAt = course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null;
         var isEnding = course.IsEnded && !State.Course.IsEnded;
         if (isEnding)
             await Task.WhenAll(ScheduleExpiryAsync(next), PrepareEndAsync(course));
 
-        var expiresAt = course.IsEnded ? State.ExpiresAt ?? Now + KeepFor(next) : null;
         await WriteAsync(next.With(course, Revision + 1, Progress, expiresAt));
 
         var published = PublishRowAsync();
@@ -406,6 +407,12 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             throw new NotFoundException($"{_names.Noun} '{Id}' was not found.");
         RequireCaller();
     }
+
+    /// <summary>Safe to repeat. If a removal is lost, the pool cannot notice it for a task that no slot matches.</summary>
+    private Task DequeueIfCancelledAsync() =>
+        State.Course is { Phase: WorkPhase.Cancelled } or { Phase: WorkPhase.Running, CancelRequested: true }
+            ? _services.TryAsync(Pool.RemoveAsync(Key, CancellationToken.None), Key)
+            : Task.CompletedTask;
 
     /// <summary>Frees the attempt's slots. If this fails, the pool catches up from the slot's next report or by reconciliation.</summary>
     private Task EndLeaseAsync(int attempt, string leaseId)

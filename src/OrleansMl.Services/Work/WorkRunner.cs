@@ -94,7 +94,15 @@ internal sealed partial class WorkRunner(
         CancellationToken cancellationToken
     )
     {
+        // A pool that failed before it stored the attempt's number repeats the call.
+        lock (_lock)
+        {
+            if (_running.GetValueOrDefault(work) is { Attempt: > 0 } started && started.LeaseId == leaseId)
+                return started.Attempt;
+        }
+
         var running = await OccupyAsync(work, slots);
+        running.LeaseId = leaseId;
         try
         {
             var item = grains.GetGrain<IWorkItem>(GrainId.Create(work.Type, work.Id));
@@ -286,6 +294,8 @@ internal sealed partial class WorkRunner(
     private sealed record Running(IReadOnlyList<string> Slots, CancellationTokenSource Stop)
     {
         public int Attempt { get; set; }
+
+        public string? LeaseId { get; set; }
 
         public TaskCompletionSource Ended { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -79,6 +79,40 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
+    public async Task Cancelling_again_removes_a_task_whose_removal_from_the_queue_was_lost()
+    {
+        await using var world = await WorkWorld.StartAsync();
+        foreach (var id in (string[])["a", "b"])
+        {
+            await world.SubmitAsync(id, to: 1_000);
+            await world.DriveAsync(id, WorkPhase.Running);
+        }
+        await world.SubmitAsync("cancelled");
+        await world.SubmitAsync("next");
+
+        world.Cluster.Faults.Arm(1, after: false, "training-pool");
+        await world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
+        Assert.True(world.Cluster.Faults.Struck);
+        await world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
+
+        Assert.Equal([1], await PositionsAsync(world, "next"));
+    }
+
+    [Fact]
+    public async Task Repeating_a_start_under_the_same_lease_keeps_the_running_attempt()
+    {
+        await using var world = await WorkWorld.StartAsync();
+        await world.SubmitAsync("w");
+        var slot = (await world.DriveAsync("w", WorkPhase.Running)).Attempts[0].Slot;
+        var runner = world.Cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<WorkRunner>();
+
+        var attempt = await runner.StartAsync(new WorkKey("work", "w"), [slot], "lease-1", GrainCluster.Cancel);
+
+        Assert.Equal(1, attempt);
+        Assert.Single((await world.DriveAsync("w", WorkPhase.Succeeded)).Attempts);
+    }
+
+    [Fact]
     public async Task Work_that_needs_several_slots_has_them_at_once()
     {
         await using var world = await WorkWorld.StartAsync();
