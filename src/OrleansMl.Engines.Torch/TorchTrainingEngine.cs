@@ -193,7 +193,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             );
 
         var course = new EpochLossRecorder(observer);
-        var copies = new HoldoutCopies(plan);
+        var copies = new HoldoutCopies(plan, BudgetOf(job));
         Func<StepContext, NetworkRecorder>? record = diagnosis is null ? null : diagnosis.Record;
         using ITrainingAttempt trainer =
             plan.Online is not null

@@ -43,6 +43,9 @@ internal sealed class EnsembleChoice
         }
     }
 
+    /// <summary>Whether the loss of numbers is the absolute error instead of the squared error.</summary>
+    public bool UsesAbsoluteError { get; init; }
+
     /// <summary>Returns how often each candidate is chosen.</summary>
     /// <param name="most">The most distinct candidates.</param>
     public int[] Choose(int most)
@@ -78,7 +81,10 @@ internal sealed class EnsembleChoice
         for (var row = 0; row < sum.Length; row++)
         {
             var mean = (sum[row] + more[row]) / count;
-            loss += _isNumber ? mean * mean : -Math.Log(Math.Max(MinProbability, mean));
+            if (_isNumber)
+                loss += UsesAbsoluteError ? Math.Abs(mean) : mean * mean;
+            else
+                loss -= Math.Log(Math.Max(MinProbability, mean));
         }
         return sum.Length == 0 || double.IsNaN(loss) ? double.PositiveInfinity : loss / sum.Length;
     }

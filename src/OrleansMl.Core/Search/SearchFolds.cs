@@ -19,6 +19,9 @@ internal static class SearchFolds
     /// <summary>If five folds of quick trees take more of the budget than this, as with many classes, one fold is used.</summary>
     private const double MaxQuickTrialFraction = 0.15;
 
+    /// <summary>With fewer rows outside the most frequent class, a single fold has too few of them to compare trials.</summary>
+    private const long FewMinorityRows = 50;
+
     /// <summary>Up to this budget, even small tables get five folds.</summary>
     private static readonly TimeSpan ShortBudget = TimeSpan.FromMinutes(1);
 
@@ -26,10 +29,12 @@ internal static class SearchFolds
     /// <param name="ask">The search.</param>
     /// <param name="dataset">Its rows.</param>
     /// <param name="cost">The cost of the default models, which a short budget saves folds for; null if the models are others.</param>
+    /// <param name="target">The column to predict, whose rare classes and missing values limit the folds; null to ignore it.</param>
     public static CrossValidationConfig For(
         SearchDocument ask,
         DatasetManifest dataset,
-        TableCost? cost = null
+        TableCost? cost = null,
+        string? target = null
     )
     {
         var rows = DefaultSpaces.LearntRows(dataset);
@@ -51,8 +56,16 @@ internal static class SearchFolds
             _ => 5,
         };
 
-        // Folds by time need one more block, which is only trained on.
+        var targets = StatisticsOf(dataset, target);
         var values = (group ?? time) is { } column ? CountValues(dataset, column) : null;
+        if (values is { } all)
+        {
+            // Entire groups or periods may be unlabeled, such as the latest month. The statistics cannot tell, so assume it.
+            var unlabeled = targets.Sum(split => split.Missing) / (double)Math.Max(1, rows);
+            values = all - Math.Min(all / 2, (int)Math.Ceiling(all * unlabeled));
+        }
+
+        // Folds by time need one more block, which is only trained on.
         var possible = Math.Min(rows / 4, values - (time is null ? 0 : 1) ?? wanted);
         var folds = (int)Math.Clamp(possible, 2, wanted);
 
@@ -61,7 +74,7 @@ internal static class SearchFolds
         return new CrossValidationConfig
         {
             Folds = folds,
-            Tried = isLarge ? 1 : tried,
+            Tried = isLarge && !HasFewMinorityRows(targets) ? 1 : tried,
             Time = ask.Time,
             Group = ask.Group,
         };
@@ -87,15 +100,29 @@ internal static class SearchFolds
     /// <summary>Counts a column's distinct values outside the test split; null if the statistics do not list them all.</summary>
     public static int? CountValues(DatasetManifest dataset, string column)
     {
-        var splits = dataset
-            .Statistics.Where(split => split.Split != "test")
-            .SelectMany(split => split.Columns)
-            .Where(statistics => statistics.Column == column)
-            .ToList();
+        var splits = StatisticsOf(dataset, column);
         var count = splits
             .SelectMany(split => split.Values)
             .DistinctBy(value => value.Value)
             .Count();
         return count == 0 || splits.Exists(split => split.ValuesTruncated) ? null : count;
     }
+
+    private static bool HasFewMinorityRows(List<ColumnStatistics> target)
+    {
+        var classes = target
+            .SelectMany(split => split.Values)
+            .GroupBy(value => value.Value, (_, values) => values.Sum(value => value.Count))
+            .ToList();
+        return classes.Count > 1 && classes.Sum() - classes.Max() < FewMinorityRows;
+    }
+
+    /// <summary>Returns a column's statistics in each split except the test split.</summary>
+    private static List<ColumnStatistics> StatisticsOf(DatasetManifest dataset, string? column) =>
+        [
+            .. dataset
+                .Statistics.Where(split => split.Split != "test")
+                .SelectMany(split => split.Columns)
+                .Where(statistics => statistics.Column == column),
+        ];
 }

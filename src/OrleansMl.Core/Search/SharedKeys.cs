@@ -40,7 +40,9 @@ internal sealed class SharedKeys
                 .Where(choice => choice.Type is not null),
         ];
         Cost = TableCost.Of(dataset, Outputs, _inputs);
-        Folds = SearchFolds.For(ask, dataset, isAnytime ? Cost : null);
+        Folds = isAnytime
+            ? SearchFolds.For(ask, dataset, Cost, Outputs[0].Column)
+            : SearchFolds.For(ask, dataset);
     }
 
     public IReadOnlyList<(string Column, string Name, FeatureType Type)> Outputs { get; }

@@ -8,7 +8,7 @@ namespace OrleansMl.Engines.Torch.Datasets;
 /// differ in a column that is no input, such as an ID. The held-out rows stay as they are, so that every later
 /// evaluation of a split sees the same rows.
 /// </summary>
-internal sealed class HoldoutCopies(TrainingPlan plan)
+internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
 {
     /// <summary>If fewer training rows remained, the model would suffer more than the score gains; the overlap is then only reported.</summary>
     private const double MinRemaining = 0.25;
@@ -19,14 +19,8 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
     /// <summary>The number of rows that were removed.</summary>
     public int Removed { get; private set; }
 
-    /// <summary>A sentence for the user, if rows were removed.</summary>
-    public IEnumerable<string> Notes =>
-        Removed == 0
-            ? []
-            :
-            [
-                $"{Removed:N0} rows were excluded from training because their inputs duplicate a held-out row. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split.",
-            ];
+    /// <summary>A sentence for the user, if copies were found.</summary>
+    public IReadOnlyList<string> Notes { get; private set; } = [];
 
     /// <summary>Rewords the warning on overlapping splits if the copies were removed, because the scores are then not inflated.</summary>
     public TrainingWarning Revise(TrainingWarning warning) =>
@@ -83,7 +77,25 @@ internal sealed class HoldoutCopies(TrainingPlan plan)
         if (kept[true].Count() < MinRemaining * train)
             return null;
 
-        Removed = train + validation - kept.Sum(rows => rows.Count());
+        var count = train + validation - kept.Sum(rows => rows.Count());
+        if (count == 0)
+            return null;
+
+        // Removal copies the remaining rows while the original table is still in memory.
+        if (all.Bytes * (Math.Max(1, plan.Members.Count) + 1) > budget.AvailableBytes)
+        {
+            Notes =
+            [
+                $"{count:N0} training rows duplicate a held-out row, so the scores may be optimistic. They were not excluded, because that needs more than {budget}. Remove the duplicates before importing, or raise the limit.",
+            ];
+            return null;
+        }
+
+        Removed = count;
+        Notes =
+        [
+            $"{Removed:N0} rows were excluded from training because their inputs duplicate a held-out row. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split.",
+        ];
         return ([.. kept[true]], [.. kept[false].Select(row => row - train)]);
     }
 }

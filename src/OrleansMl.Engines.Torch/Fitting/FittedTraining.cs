@@ -113,7 +113,8 @@ internal sealed class FittedTraining : ITrainingAttempt
     public double Seconds => _clock.Seconds;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Notes => [.. _folds?.Notes ?? [], .. _warnings];
+    public IReadOnlyList<string> Notes =>
+        [.. _folds?.Notes ?? [], .. _held?.NotesOn(_foldsDone) ?? [], .. _warnings];
 
     /// <inheritdoc/>
     public ModelPlan Model => _plan.Model;

@@ -76,8 +76,8 @@ internal sealed class FoldPlan
             Assign(config, table, order, duplicates: null)
             ?? throw new InvalidInputException(
                 config is { Time: not null, Group: null }
-                    ? $"cross_validation: column '{config.Time}' has too few distinct times. {config.Folds} folds need at least {config.Folds + 1} distinct times. Use fewer folds."
-                    : $"cross_validation: column '{config.Group}' has too few distinct values for {config.Folds} folds. Use fewer folds."
+                    ? $"cross_validation: column '{config.Time}' has too few distinct times among the labeled rows. {config.Folds} folds need at least {config.Folds + 1} distinct times. Use fewer folds."
+                    : $"cross_validation: column '{config.Group}' has too few distinct values among the labeled rows for {config.Folds} folds. Use fewer folds."
             );
         return new FoldPlan(folds, config, notes);
     }

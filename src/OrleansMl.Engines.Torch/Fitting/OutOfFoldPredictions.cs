@@ -14,6 +14,15 @@ internal sealed class OutOfFoldPredictions
     /// <summary>The split that their scores are of.</summary>
     public const string Split = "cross_validation";
 
+    /// <summary>Metrics that come out as 0 or 1 for a fold with one class, whatever the model's quality.</summary>
+    private static readonly string[] NeedTwoClasses =
+    [
+        .. MetricNames.OfTwoClasses,
+        MetricNames.MacroF1,
+        MetricNames.MacroPrecision,
+        MetricNames.MacroRecall,
+    ];
+
     private readonly SplitTable _table;
     private readonly FoldPlan _folds;
     private readonly IReadOnlyList<OutputBaseline> _baselines;
@@ -91,7 +100,12 @@ internal sealed class OutOfFoldPredictions
                     / Math.Max(1, values.Length - 1)
             );
         }
-        var evaluation = all.ToEvaluation(Split) with { Metrics = means, Spread = spread };
+
+        var pooled = all.ToEvaluation(Split);
+        foreach (var metric in MetricsToPool(folds).Where(pooled.Metrics.ContainsKey))
+            means[metric] = pooled.Metrics[metric];
+
+        var evaluation = pooled with { Metrics = means, Spread = spread };
         if (!withIntervals)
             return evaluation;
 
@@ -103,6 +117,26 @@ internal sealed class OutOfFoldPredictions
                 FoldOverlap = (double)folds / Math.Max(1, _folds.Folds - 1),
             }
         );
+    }
+
+    /// <summary>Returns a note if any of the first folds has only one class of the first output.</summary>
+    public IReadOnlyList<string> NotesOn(int folds)
+    {
+        var count = CountOneClassFolds(head: 0, folds);
+        if (count == 0)
+            return [];
+
+        var name = _heads[0].Column;
+        if (HasOneClass(head: 0, Enumerable.Range(0, folds).SelectMany(_folds.HeldOut)))
+            return
+            [
+                $"All scored rows have the same class of '{name}', so the cross-validation scores do not show whether the model can tell the classes apart. Score more folds, or add rows of the other classes.",
+            ];
+
+        return
+        [
+            $"In {count} of the {folds} scored folds, all rows have the same class of '{name}'. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.",
+        ];
     }
 
     /// <summary>The answers as arrays; NaN where there is none.</summary>
@@ -144,6 +178,27 @@ internal sealed class OutOfFoldPredictions
         for (var i = 0; i < _heads.Count; i++)
             file.Get($"answers.{_heads[i].Name}").AsSingles().CopyTo(_values[i]);
     }
+
+    private IEnumerable<string> MetricsToPool(int folds) =>
+        from head in Enumerable.Range(0, _heads.Count)
+        where CountOneClassFolds(head, folds) > 0
+        from metric in NeedTwoClasses
+        select MetricNames.Prefix(_heads[head].Name, _heads.Count) + metric;
+
+    private int CountOneClassFolds(int head, int folds) =>
+        Enumerable.Range(0, folds).Count(fold => HasOneClass(head, _folds.HeldOut(fold)));
+
+    private bool HasOneClass(int head, IEnumerable<int> rows) =>
+        _table.Targets[head] switch
+        {
+            TargetColumn.Category category => !rows.DistinctBy(row => category.Classes[row][0])
+                .Skip(1)
+                .Any(),
+            TargetColumn.Binary binary => !rows.DistinctBy(row => binary.Flags[row][0])
+                .Skip(1)
+                .Any(),
+            _ => false,
+        };
 
     private void AddTo(int fold, ModelMetrics metrics)
     {

@@ -410,7 +410,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     /// <summary>Safe to repeat. If a removal is lost, the pool cannot notice it for a task that no slot matches.</summary>
     private Task DequeueIfCancelledAsync() =>
-        State.Course is { Phase: WorkPhase.Cancelled } or { Phase: WorkPhase.Running, CancelRequested: true }
+        State.Course
+            is { Phase: WorkPhase.Cancelled }
+                or { Phase: WorkPhase.Running, CancelRequested: true }
             ? _services.TryAsync(Pool.RemoveAsync(Key, CancellationToken.None), Key)
             : Task.CompletedTask;
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Search;
@@ -100,7 +101,7 @@ internal sealed class MemberSelection(
         if (most == _maxMembers && numbers.SequenceEqual(_candidates))
             return _members;
 
-        var choice = await ReadPredictionsAsync(candidates, state.HasNumbers, cancellationToken);
+        var choice = await ReadPredictionsAsync(candidates, state, cancellationToken);
         List<(SearchTrial, int)> members =
         [
             .. candidates.Zip(choice.Choose(most)).Where(pair => pair.Second > 0),
@@ -117,7 +118,7 @@ internal sealed class MemberSelection(
 
     private async Task<EnsembleChoice> ReadPredictionsAsync(
         List<SearchTrial> candidates,
-        bool isRegression,
+        SearchState state,
         CancellationToken cancellationToken
     )
     {
@@ -149,7 +150,10 @@ internal sealed class MemberSelection(
             answers.Add([.. counted.SelectMany(output => output.Answers)]);
             truths = [.. counted.SelectMany(output => output.Truths)];
         }
-        return new EnsembleChoice(answers, truths, isRegression);
+        return new EnsembleChoice(answers, truths, state.HasNumbers)
+        {
+            UsesAbsoluteError = state.Metrics is [MetricNames.MeanAbsoluteError],
+        };
     }
 
     private static bool IsFlags(float[] answers, float[] truths) =>

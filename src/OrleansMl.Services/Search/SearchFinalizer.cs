@@ -44,11 +44,7 @@ public sealed class SearchFinalizer(
     {
         var ranked = Finalists.Of(state, ask.Constraints.Count > 0);
         if (ranked.Count == 0)
-            throw new InvalidInputException(
-                state.Trials.FirstOrDefault(trial => trial.Error is not null) is { } failed
-                    ? $"No trial produced a model. The first error was: {failed.Error}"
-                    : $"No trial finished within {ask.Budget.TotalSeconds:0} s; give the search a larger budget."
-            );
+            throw new InvalidInputException(ExplainNoFinalist(state, ask));
 
         var seconds =
             (left + (ask.Budget * Tolerance)).TotalSeconds
@@ -136,6 +132,20 @@ public sealed class SearchFinalizer(
             Notes = [.. state.Notes, .. run.Notes],
             Warnings = state.Warnings is { } own ? [.. own, .. run.Warnings ?? []] : run.Warnings,
         };
+    }
+
+    private static string ExplainNoFinalist(SearchState state, SearchDocument ask)
+    {
+        var scored = state.Trials.FirstOrDefault(trial => trial is { Folds: > 0, Error: null });
+        if (
+            scored is not null
+            && state.Metrics.Except(scored.Metrics.Keys).FirstOrDefault() is { } metric
+        )
+            return $"The metric '{metric}' is undefined on the validation rows, for example because they all have the same target value. Optimize another metric, or add rows with other target values.";
+
+        return state.Trials.FirstOrDefault(trial => trial.Error is not null) is { } failed
+            ? $"No trial produced a model. The first error was: {failed.Error}"
+            : $"No trial finished within {ask.Budget.TotalSeconds:0} s; give the search a larger budget.";
     }
 
     /// <summary>Returns the final model's cross-validation as YAML; null if it is that of the trials.</summary>

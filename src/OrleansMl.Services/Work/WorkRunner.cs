@@ -97,7 +97,10 @@ internal sealed partial class WorkRunner(
         // A pool that failed before it stored the attempt's number repeats the call.
         lock (_lock)
         {
-            if (_running.GetValueOrDefault(work) is { Attempt: > 0 } started && started.LeaseId == leaseId)
+            if (
+                _running.GetValueOrDefault(work) is { Attempt: > 0 } started
+                && started.LeaseId == leaseId
+            )
                 return started.Attempt;
         }
 

@@ -31,6 +31,38 @@ public sealed class AnytimeSearchTests
         "m"
     );
 
+    [Theory]
+    [InlineData(4, null)]
+    [InlineData(400, 1)]
+    public void A_large_table_is_scored_on_one_fold_unless_a_class_is_very_rare(
+        long positives,
+        int? tried
+    )
+    {
+        var target = Manifests.Values(
+            "y",
+            ColumnKind.Boolean,
+            ("false", 20_000 - positives),
+            ("true", positives)
+        );
+        var table = Manifests.Of("large", 20_000, 0, Manifests.Number("x"), target);
+
+        Assert.Equal(tried, SearchFolds.For(Search, table, target: "y").Tried);
+    }
+
+    [Fact]
+    public void A_group_that_may_be_unlabeled_gets_no_fold()
+    {
+        var sites = Manifests.Values(
+            "site",
+            ColumnKind.Text,
+            [.. "abcde".Select(name => ($"{name}", 200L))]
+        );
+        var table = Manifests.Of("sites", 1_000, 0, sites, Manifests.Number("y", missing: 200));
+
+        Assert.Equal(4, SearchFolds.For(Search with { Group = "site" }, table, target: "y").Folds);
+    }
+
     [Fact]
     public void The_upgrade_check_sees_a_kernel_that_is_only_one_of_the_choices()
     {

@@ -117,6 +117,25 @@ public sealed class FoundConfigurationTests
     }
 
     [Fact]
+    public void A_search_for_the_lowest_absolute_error_chooses_members_by_it()
+    {
+        float[][] errors =
+        [
+            [0f, 0f, 3f],
+            [1.5f, 1.5f, 1.5f],
+        ];
+
+        var squared = new EnsembleChoice(errors, [0, 0, 0], isNumber: true);
+        var absolute = new EnsembleChoice(errors, [0, 0, 0], isNumber: true)
+        {
+            UsesAbsoluteError = true,
+        };
+
+        Assert.Equal([0, 1], squared.Choose(1));
+        Assert.Equal([1, 0], absolute.Choose(2));
+    }
+
+    [Fact]
     public void Models_are_joined_that_are_better_together()
     {
         // Two know the truth where the other doesn't, the third is never sure.

@@ -106,7 +106,12 @@ public sealed class WorkGrainTests
         var slot = (await world.DriveAsync("w", WorkPhase.Running)).Attempts[0].Slot;
         var runner = world.Cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<WorkRunner>();
 
-        var attempt = await runner.StartAsync(new WorkKey("work", "w"), [slot], "lease-1", GrainCluster.Cancel);
+        var attempt = await runner.StartAsync(
+            new WorkKey("work", "w"),
+            [slot],
+            "lease-1",
+            GrainCluster.Cancel
+        );
 
         Assert.Equal(1, attempt);
         Assert.Single((await world.DriveAsync("w", WorkPhase.Succeeded)).Attempts);

@@ -103,14 +103,11 @@ internal static class StartRules
                 );
         }
         var rates = new LearningRateMultipliers(from);
-        if (
-            from.ThawAfter is null
-            && ParameterNames.Of(model).Where(p => p.Trained).All(p => rates.Of(p.Name, 1) == 0)
-        )
+        if (ParameterNames.Of(model).Where(p => p.Trained).All(p => rates.Of(p.Name, 1) == 0))
             reading.ReportKey(
                 "start_from",
                 "rates",
-                "every part of the network is frozen, so nothing would be trained; give at least one part a learning rate multiplier above 0, or set unfreeze_after."
+                "every part of the network is frozen, so nothing would be trained; give at least one part a learning rate multiplier above 0."
             );
         if (config is { Consolidation: > 0 } or { Distillation: > 0 } && weights.Heads.Count == 0)
             reading.ReportKey(

@@ -61,7 +61,10 @@ internal sealed class TreeTarget
         for (var row = 0; row < Values.Length; row++)
             shares[(int)Values[row]] += Weights?[row] ?? 1;
         var all = shares.Sum();
-        return [.. shares.Select(share => Math.Log(Math.Max(Least, share / all)))];
+
+        // A class without rows counts as half a row. With a share near 0, its one held-out row would dominate a fold's log loss.
+        var absent = 0.5 / Values.Length;
+        return [.. shares.Select(share => Math.Log(share > 0 ? share / all : absent))];
     }
 
     private double LogOdds()
