@@ -81,8 +81,10 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         if (count == 0)
             return null;
 
-        // Removal copies the remaining rows while the original table is still in memory.
-        if (all.Bytes * (Math.Max(1, plan.Members.Count) + 1) > budget.AvailableBytes)
+        // Removal copies the remaining rows while the original table is still in memory. Out-of-fold predictions are stored
+        // by row, so a cross-validation must keep the same rows on every worker, whatever its memory.
+        var peakBytes = all.Bytes * (Math.Max(1, plan.Members.Count) + 1);
+        if (plan.CrossValidation is null && peakBytes > budget.AvailableBytes)
         {
             Notes =
             [

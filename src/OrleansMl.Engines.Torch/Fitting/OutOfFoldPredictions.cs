@@ -119,25 +119,14 @@ internal sealed class OutOfFoldPredictions
         );
     }
 
-    /// <summary>Returns a note if any of the first folds has only one class of the first output.</summary>
-    public IReadOnlyList<string> NotesOn(int folds)
-    {
-        var count = CountOneClassFolds(head: 0, folds);
-        if (count == 0)
-            return [];
-
-        var name = _heads[0].Column;
-        if (HasOneClass(head: 0, Enumerable.Range(0, folds).SelectMany(_folds.HeldOut)))
-            return
-            [
-                $"All scored rows have the same class of '{name}', so the cross-validation scores do not show whether the model can tell the classes apart. Score more folds, or add rows of the other classes.",
-            ];
-
-        return
-        [
-            $"In {count} of the {folds} scored folds, all rows have the same class of '{name}'. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.",
-        ];
-    }
+    /// <summary>Returns a note for each target column that has only one class in any of the first folds.</summary>
+    public IEnumerable<string> NotesOn(int folds) =>
+        Enumerable
+            .Range(0, _heads.Count)
+            // Each tag is a head of its own, and tags are scored together.
+            .Where(head => _heads[head].Tag is null)
+            .Select(head => NoteOn(head, folds))
+            .OfType<string>();
 
     /// <summary>The answers as arrays; NaN where there is none.</summary>
     public IEnumerable<SafetensorsTensor> ToArrays() =>
@@ -177,6 +166,18 @@ internal sealed class OutOfFoldPredictions
     {
         for (var i = 0; i < _heads.Count; i++)
             file.Get($"answers.{_heads[i].Name}").AsSingles().CopyTo(_values[i]);
+    }
+
+    private string? NoteOn(int head, int folds)
+    {
+        var count = CountOneClassFolds(head, folds);
+        if (count == 0)
+            return null;
+
+        var name = _heads[head].Column;
+        return HasOneClass(head, Enumerable.Range(0, folds).SelectMany(_folds.HeldOut))
+            ? $"All scored rows have the same class of '{name}', so the cross-validation scores do not show whether the model can tell the classes apart. Score more folds, or add rows of the other classes."
+            : $"In {count} of the {folds} scored folds, all rows have the same class of '{name}'. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.";
     }
 
     private IEnumerable<string> MetricsToPool(int folds) =>
