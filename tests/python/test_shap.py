@@ -193,7 +193,7 @@ def test_an_invalid_request_names_what_to_change(client):
         ((FRAME[:1], FRAME[:2].assign(visits="many")), {}, r"background\[0\]"),
         ((FRAME[:1], FRAME[:2].drop(columns="age")), {}, r"lacks the model's input\(s\) \['age'\]"),
         ((FRAME[:1], FRAME[:2]), {"explained_class": "high"}, "class: expected one of low, mid, top, got 'high'"),
-        ((FRAME, FRAME), {"samples": 100}, "allows 16 rows. This request has 400 rows"),
+        ((FRAME, FRAME), {"samples": 100}, "enough for 16 rows. This request has 400 rows"),
     ]:
         with pytest.raises(orleansml.InvalidInputError, match=message):
             version.shap_values(*arguments, **options)

@@ -193,13 +193,18 @@ public sealed class FederatedJobGrainTests
         await using var world = await JobWorld.StartAsync();
         await world.SubmitAsync(JobWorld.Spec("phones"));
         await world.FindRoundAsync("phones");
-        world.Work.Failures.Enqueue(("the store is away", true));
-        world.Work.Failures.Enqueue(("the weights are not finite", false));
+        world.Work.FailureOf = round =>
+            (round, world.Work.Asked.Count) switch
+            {
+                (1, 1) => ("the store is away", true),
+                (1, _) => ("the weights are not finite", false),
+                _ => null,
+            };
 
         await world.PlayAsync("phones", rounds: 3);
         await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
 
-        Assert.Equal([1, 1, 2, 3], world.Work.Asked.Select(ask => ask.Round.Round));
+        Assert.Equal([1, 2, 3], world.Work.Asked.Select(ask => ask.Round.Round).Distinct());
         var first = (await world.Job("phones").GetHistoryAsync(1, 1, GrainCluster.Cancel))[0];
         Assert.Equal((RoundPhase.Failed, "the weights are not finite"), (first.Phase, first.Error));
     }

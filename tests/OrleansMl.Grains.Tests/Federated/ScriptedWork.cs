@@ -21,8 +21,8 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
     /// <summary>The accuracy of a round's weights, where it is to be scored.</summary>
     public Func<int, double> Accuracy { get; set; } = static _ => 0.5;
 
-    /// <summary>Errors to report instead of results, in order.</summary>
-    public ConcurrentQueue<(string Error, bool MayRetry)> Failures { get; } = new();
+    /// <summary>Returns the error to report for a round instead of its result, if any. A job repeats its request while a report is delayed.</summary>
+    public Func<int, (string Error, bool MayRetry)?> FailureOf { get; set; } = static _ => null;
 
     /// <summary>Silent while set: asks are neither answered nor refused, as by a silo that died.</summary>
     public bool Silent { get; set; }
@@ -112,13 +112,14 @@ internal sealed class ScriptedWork(Func<IGrainFactory> grains) : IRoundWork
         if (Silent)
             return;
         var rounds = grains().GetGrain<IFederatedRounds>(job);
+        var planned = FailureOf(round);
         _ = Task.Run(
             async () =>
             {
                 try
                 {
                     await (
-                        Failures.TryDequeue(out var failure)
+                        planned is { } failure
                             ? rounds.RoundWorkFailedAsync(
                                 round,
                                 failure.Error,
