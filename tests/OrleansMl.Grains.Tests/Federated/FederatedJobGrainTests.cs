@@ -196,7 +196,7 @@ public sealed class FederatedJobGrainTests
         world.Work.FailureOf = round =>
             (round, world.Work.Asked.Count) switch
             {
-                (1, 1) => ("the store is away", true),
+                (1, 1) => ("the artifact store is unavailable", true),
                 (1, _) => ("the weights are not finite", false),
                 _ => null,
             };
