@@ -95,15 +95,16 @@ internal sealed class OutOfFoldPredictions
                     .Select(scores => scores[metric]),
             ];
             means[metric] = values.Average();
-            spread[metric] = Math.Sqrt(
-                values.Sum(value => Math.Pow(value - means[metric], 2))
-                    / Math.Max(1, values.Length - 1)
-            );
+            spread[metric] = StandardDeviation(values);
         }
 
         var pooled = all.ToEvaluation(Split);
-        foreach (var metric in MetricsToPool(folds).Where(pooled.Metrics.ContainsKey))
+        foreach (var (head, metric) in MetricsToPool(pooled, folds))
+        {
+            var mixed = each.Where((_, fold) => !HasOneClass(head, _folds.HeldOut(fold)));
             means[metric] = pooled.Metrics[metric];
+            spread[metric] = StandardDeviation([.. mixed.Select(scores => scores[metric])]);
+        }
 
         var evaluation = pooled with { Metrics = means, Spread = spread };
         if (!withIntervals)
@@ -180,11 +181,22 @@ internal sealed class OutOfFoldPredictions
             : $"In {count} of the {folds} scored folds, all rows have the same class of '{name}'. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.";
     }
 
-    private IEnumerable<string> MetricsToPool(int folds) =>
+    private IEnumerable<(int Head, string Metric)> MetricsToPool(Evaluation pooled, int folds) =>
         from head in Enumerable.Range(0, _heads.Count)
-        where CountOneClassFolds(head, folds) > 0
-        from metric in NeedTwoClasses
-        select MetricNames.Prefix(_heads[head].Name, _heads.Count) + metric;
+        where _heads[head].Tag is null && CountOneClassFolds(head, folds) > 0
+        from name in NeedTwoClasses
+        let metric = MetricNames.Prefix(_heads[head].Name, _heads.Count) + name
+        where pooled.Metrics.ContainsKey(metric)
+        select (head, metric);
+
+    private static double StandardDeviation(double[] values)
+    {
+        if (values.Length < 2)
+            return 0;
+
+        var mean = values.Average();
+        return Math.Sqrt(values.Sum(value => Math.Pow(value - mean, 2)) / (values.Length - 1));
+    }
 
     private int CountOneClassFolds(int head, int folds) =>
         Enumerable.Range(0, folds).Count(fold => HasOneClass(head, _folds.HeldOut(fold)));

@@ -23,6 +23,7 @@ public sealed class RareClassFoldTests : IDisposable
 
         var metrics = CrossValidated(outcome).Metrics;
         Assert.Equal((1.0, 1.0, 1.0), (metrics["recall"], metrics["precision"], metrics["f1"]));
+        Assert.Equal(0, CrossValidated(outcome).Spread["recall"]);
         Assert.Contains(outcome.Notes, note => note.Contains("In 6 of the 10 scored folds"));
     }
 
