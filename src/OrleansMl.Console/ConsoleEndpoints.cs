@@ -95,7 +95,7 @@ public static class ConsoleEndpoints
         var take =
             endpoint.RequestDelegate
             ?? throw new InvalidOperationException(
-                $"{endpoint.DisplayName} has no request delegate."
+                $"Internal error: the console's endpoint {endpoint.DisplayName} has no request handler."
             );
         endpoint.RequestDelegate = context =>
             context

@@ -121,7 +121,7 @@ internal sealed partial class NatsReceiver(
         var delivery = messages.Max(message => (long)message.Metadata!.Value.Sequence.Consumer);
         if (delivery != _delivery + messages.Count)
             throw new UnavailableException(
-                $"Stream {route.Stream} sent messages {_delivery + 1} through {delivery}, but only {messages.Count} of them arrived. The others were lost in transit."
+                $"Stream {route.Stream} sent the messages numbered {_delivery + 1} to {delivery}, but only {messages.Count} of them arrived. The others were lost in transit."
             );
         messages.Sort((a, b) => Sequence(a).CompareTo(Sequence(b)));
         var fresh = messages.Where(message => Sequence(message) >= position).ToList();

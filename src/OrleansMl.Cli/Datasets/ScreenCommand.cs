@@ -15,7 +15,7 @@ internal static class ScreenCommand
     {
         var command = new Command(
             "screen",
-            "Rank rows by how likely they are mislabeled or poisoned with a backdoor."
+            "Rank rows by how likely they are to be mislabeled or poisoned with a backdoor."
         ).Examples(
             "oml dataset screen fashion --target label --output suspects.csv",
             "oml dataset screen tickets --target team --save-as tickets-clean"

@@ -202,7 +202,7 @@ internal static class FlowCommand
         );
         var of = command.Option<string?>(
             "--of RUN",
-            "The ID of the earlier run whose step results --from reuses. Default: the latest run."
+            "With --from, reuse the results of the run that has this ID. Default: the latest run."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
         var id = command.Option<string?>(

@@ -46,7 +46,7 @@ internal static class LabelCommand
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
-            "A YAML or JSON file that defines the labeling. Use '-' to read standard input."
+            "A YAML or JSON file that defines the classes and labeling functions. Use '-' to read standard input."
         );
         command.Examples($"oml label save {Example} labeling.yaml");
         return command.Shows(
@@ -65,7 +65,7 @@ internal static class LabelCommand
         var command = new Command("ls", "List labelings, newest first.");
         var search = command.Argument<string[]>(
             "WORD",
-            "Search terms, matched against a labeling's name, dataset, classes, functions and description.",
+            "Words to search for in the name, dataset, classes, functions and description of each labeling definition.",
             arity: ArgumentArity.ZeroOrMore
         );
         var limit = command.Option("--limit", "Maximum number of items to show.", otherwise: 50);
@@ -88,7 +88,7 @@ internal static class LabelCommand
     private static Command Show() =>
         One.Shows(
             "show",
-            "Show a labeling and the versions of its functions.",
+            "Show a labeling definition, including the version of each labeling function.",
             (session, reference) =>
                 reference.Split('@') is [var name, var number]
                 && int.TryParse(number, out var version)

@@ -14,7 +14,7 @@ internal static class LineageCommand
         );
         var thing = command.Argument<string[]>(
             "THING",
-            "The model, dataset or other item to trace. For a model version, write NAME@VERSION or NAME@ALIAS. For a dataset version, write the word 'data' followed by NAME@VERSION. For a feature view, write 'feature NAME'. For a labeling, write 'labeling NAME'. For a labeling function, write 'function LABELING:FUNCTION@VERSION'. To trace a task, write the word 'work' followed by the task's ID.",
+            "The model, dataset or other item to trace. For a model version, write NAME@VERSION or NAME@ALIAS. For a dataset version, write the word 'data' followed by NAME@VERSION. For a feature view, write 'feature NAME'. For a labeling definition, write 'labeling NAME'. For a labeling function, write 'function LABELING:FUNCTION@VERSION'. To trace a task, write the word 'work' followed by the task's ID.",
             arity: new ArgumentArity(1, 2)
         );
         var from = command.Option<bool>(

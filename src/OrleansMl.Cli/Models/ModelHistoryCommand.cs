@@ -12,7 +12,7 @@ internal static class ModelHistoryCommand
     {
         var command = new Command(
             "history",
-            "Evaluate each version of a model, with rows grouped by the dataset version that added them. The scores show whether new data helped and whether the model forgot earlier data."
+            "Show how each version of a model scores on older and newer test rows. The rows added by each dataset version get a separate score. The scores show whether new data helped and whether the model forgot earlier data."
         );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var limit = command.Option(

@@ -29,7 +29,7 @@ internal static class UpCommand
         );
         var detach = command.Option<bool>(
             "--detach",
-            "Run the silo in the background, logging to DIR/silo.log. Stop the silo with 'oml down'."
+            "Run the silo in the background, logging to DIR/silo.log. To stop a silo that runs in the background, use 'oml down'."
         );
         detach.Aliases.Add("-d");
         var grpc = command.Option<string?>(

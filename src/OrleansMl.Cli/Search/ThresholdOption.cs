@@ -13,7 +13,7 @@ internal static class ThresholdOption
     public static Option<string?> AddTo(Command command) =>
         command.Option<string?>(
             "--threshold GOAL",
-            $"The decision threshold for binary classification. Pass a number for a fixed threshold, or a goal for automatic tuning. Examples: {Forms}."
+            $"The decision threshold for binary classification. A number sets a fixed threshold. To tune the threshold automatically, pass f1, a target recall or precision, or the costs of errors. Examples: {Forms}."
         );
 
     /// <summary>Converts the option to the value of the search document's key, which the gateway checks.</summary>

@@ -62,7 +62,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit with code 1 if the scores differ from those reported by training. Even a slight difference in accuracy fails the check."
+            "Exit with code 1 if the scores differ from those reported by training. The check fails even if the measured accuracy differs only slightly from the accuracy that training reported."
         );
         var minimum = command.Option<double?>(
             "--min-accuracy 0…1",

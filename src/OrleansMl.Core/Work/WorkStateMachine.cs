@@ -133,7 +133,7 @@ public sealed record WorkStateMachine
             throw new ArgumentOutOfRangeException(
                 nameof(end),
                 end.Outcome,
-                "The task attempt ended without a result, so its outcome cannot be 'Running' or 'Succeeded'."
+                "Close records only attempts that ended unsuccessfully, so the outcome must not be 'Running' or 'Succeeded'."
             );
 
         var closed = this with

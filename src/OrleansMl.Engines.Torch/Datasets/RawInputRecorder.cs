@@ -70,7 +70,7 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
                 ];
             default:
                 throw new NotSupportedException(
-                    $"Sample input rows cannot be recorded for the transform {input.Transform.GetType().Name}."
+                    $"Cannot prepare test inputs for checking the exported model: the input transform {input.Transform.GetType().Name} is not supported."
                 );
         }
     }

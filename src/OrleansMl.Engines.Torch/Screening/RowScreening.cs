@@ -79,7 +79,7 @@ internal sealed class RowScreening(
             + (Math.Min(job.Dataset.Rows, ScreeningPlan.MaxTrainingRows) * rowBytes.Max());
         if (bytes > budget.TableBytes)
             throw new InvalidInputException(
-                $"Screening needs {ByteSize.Format(bytes)} to hold all rows of {job.Dataset.Id} in memory, but the rows may use only {100 * budget.DatasetShare:0}% of {budget}. Exclude columns, screen the data in parts, or raise the memory limit."
+                $"Screening needs {ByteSize.Format(bytes)} to hold all rows of {job.Dataset.Id} in memory. That is more than the allowed {100 * budget.DatasetShare:0}% of {budget}. Exclude columns, screen the data in parts, or raise the memory limit."
             );
 
         var loader = new TableLoader(new AllRowsReader(reader, job.Dataset), pulse: _pulse.Beat);

@@ -13,7 +13,7 @@ internal sealed class DeviceCaller(DeviceClaims claims)
         (
             context.Features.Get<DeviceCaller>()
             ?? throw new InvalidOperationException(
-                "A device route was invoked without the DeviceAccess filter."
+                "Internal error: this route needs an authenticated device, but was registered without the filter that authenticates devices (DeviceAccess)."
             )
         ).Claims;
 }

@@ -254,7 +254,7 @@ internal static class MlflowExperimentEndpoints
         var experiment = await FindAsync(call);
         if (experiment.IsDeleted == isDeleted)
             throw new NotFoundException(
-                $"No Experiment with id={call.Fields.Text("experiment_id")} exists that can be {(isDeleted ? "deleted. The experiment is already deleted" : "restored. Only deleted experiments can be restored, and this experiment is not deleted")}."
+                $"No Experiment with id={call.Fields.Text("experiment_id")} exists among the {(isDeleted ? "active experiments. The experiment is already deleted" : "deleted experiments. The experiment is active, so there is nothing to restore")}."
             );
 
         await call.Scope.Store.SetExperimentDeletedAsync(experiment.Id, isDeleted, call.Aborted);

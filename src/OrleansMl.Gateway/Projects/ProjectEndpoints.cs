@@ -129,7 +129,7 @@ internal static class ProjectEndpoints
         {
             if (await contents.ExistsAsync(kind, name, cancellationToken))
                 throw new ConflictException(
-                    $"Project '{name}' cannot be created: the default project has the {kind.Noun()} '{name}'. A project cannot have the same name as a flow or task. Choose another project name."
+                    $"Project '{name}' cannot be created: a {kind.Noun()} named '{name}' already exists in the default project. A project cannot have the same name as a flow or task. Choose another project name."
                 );
         }
     }

@@ -147,7 +147,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"Cannot mark dataset '{Name}' as in use: '{hold.Holder}' is not a valid ID of a task or model version."
+                $"Cannot record which task or model version uses dataset '{Name}': the ID '{hold.Holder}' is empty or too long."
             );
 
         var state = _state.Current;

@@ -64,7 +64,7 @@ internal static class ModelChecks
 
         if (registration.ExpectedLatest is { } expected && expected != state.LastVersion)
             throw new ConflictException(
-                $"The request expected the latest version of '{name}' to be {(expected == 0 ? "none" : $"version {expected}")}, but the latest is {(state.LastVersion == 0 ? "none" : $"version {state.LastVersion}")}. Check the model's current versions and try again."
+                $"The request expected '{name}' to have {(expected == 0 ? "no versions" : $"version {expected} as its latest version")}, but {(state.LastVersion == 0 ? "it has no versions" : $"its latest version is {state.LastVersion}")}. Check the model's current versions and try again."
             );
     }
 

@@ -288,7 +288,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (end.Outcome is AttemptOutcome.Running or AttemptOutcome.Succeeded)
             throw new InvalidInputException(
-                $"{_names.Noun} '{Id}': an attempt that ends without a result cannot be reported as '{end.Outcome}'."
+                $"{_names.Noun} '{Id}': EndAttemptAsync records only attempts that ended unsuccessfully, but was called with the outcome '{end.Outcome}'."
             );
 
         var course = State.Course;

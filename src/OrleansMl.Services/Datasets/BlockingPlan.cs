@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} cannot be blocked or unblocked, because its data ({version.Source}) is also in a later version that is not blocked."
+                $"{version.Id} was created from events ({version.Source}), which later versions also contain. You can block or unblock this version only if all later versions are blocked."
             );
     }
 

@@ -158,14 +158,14 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"use: '{reference}' refers to the labeling that you are saving. Refer to another labeling, or add a version number to reuse an earlier version of a function, as in {user}:FUNCTION@1."
+                $"The 'use' key contains '{reference}', which would make this labeling definition include itself. Name another definition, or name a saved version of one function, as in {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);
         var latest =
             await grain.GetAsync(version: null, cancellationToken)
             ?? throw new NotFoundException(
-                $"use: labeling '{parts[0]}' was not found. Save it first."
+                $"The 'use' key refers to the labeling definition '{parts[0]}', which was not found. Save that definition first."
             );
         if (parts is [_])
             return latest.Functions;

@@ -113,7 +113,7 @@ internal sealed class ModelVoter(
 
         return classes.FindPredicted(label)
             ?? throw new InvalidInputException(
-                $"Model {model} predicts '{label}', which is not one of the labeling's classes ({string.Join(", ", classes.Names.Take(20))}). In the labeling function, set 'predicts' to the model's class and 'vote' to the corresponding class of the labeling."
+                $"Model {model} predicts '{label}', which is not one of the labeling's classes ({string.Join(", ", classes.Names.Take(20))}). Set the labeling function's 'predicts' key to the class that the model returns. Set its 'vote' key to the class that those rows should get."
             );
     }
 

@@ -119,7 +119,7 @@ internal sealed partial class WorkerProcess : IDisposable
         catch (System.ComponentModel.Win32Exception e)
         {
             throw new InvalidOperationException(
-                $"The worker program '{start.FileName}' can't be started: {e.Message}. Set Workers:Path to the worker.",
+                $"The worker program '{start.FileName}' can't be started: {e.Message}. Set Workers:Path to the path of the worker's executable or .dll file.",
                 e
             );
         }

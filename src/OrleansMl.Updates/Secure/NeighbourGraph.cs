@@ -23,7 +23,7 @@ public sealed class NeighbourGraph
             throw new ArgumentOutOfRangeException(
                 nameof(degree),
                 degree,
-                $"each device must have either all {count - 1} other devices as neighbours, or a positive even number of neighbours below {count - 1}"
+                $"the number of neighbours per device must be {count - 1} (all other devices), or a positive even number less than {count - 1}"
             );
         Degree = degree;
         _neighbours = new int[count][];

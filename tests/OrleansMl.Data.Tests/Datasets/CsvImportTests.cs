@@ -225,7 +225,7 @@ public sealed class CsvImportTests : IDisposable
     {
         byte[] cut = [.. "a\nJos"u8, 0xC3];
         Assert.Contains(
-            "the file is UTF-8 but has the invalid byte 0xC3 at offset 5 (line 2)",
+            "the file looks like UTF-8 but has the invalid byte 0xC3 at offset 5 (line 2)",
             await _import.RefusalAsync(_import.File("t.csv", cut))
         );
         byte[] mixed = [.. "a\nZoë\nJos"u8, 0xE9, .. "\nEve\n"u8];

@@ -78,7 +78,7 @@ public sealed class PipelineGrainTests
             .Model("piped")
             .RegisterVersionAsync(Pipeline("p4") with { ExpectedLatest = 1 }, GrainCluster.Cancel);
 
-        Assert.Contains("to be none, but the latest is version 1", outdated.Message);
+        Assert.Contains("no versions, but its latest version is 1", outdated.Message);
         Assert.Equal((2, 2), (next.Id.Version, again.Id.Version));
     }
 

@@ -22,7 +22,7 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file containing the secret used to generate credentials for the simulated devices. The file is created if it does not exist. To simulate the same devices as in an earlier run, pass the file that you used for that run. By default, each run simulates new devices."
+            "Simulate the same devices in every run that uses FILE. The devices' credentials are derived from a secret stored in FILE. If FILE does not exist, the command creates it. By default, each run simulates new devices."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",

@@ -67,7 +67,7 @@ internal static class ManualLabelCommands
         );
         var remove = command.Option<bool>(
             "--remove",
-            "Remove your label from the row, or undo --skip. To remove a reviewer's final label instead, also pass --decide."
+            "Remove your label from the row, or undo --skip. To remove a final label that was set with --decide, pass both --remove and --decide."
         );
 
         return command.Runs(async session =>
@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "Check this batch of labeled rows for wrong labels. Batches are numbered from 1 and hold about 20,000 rows each.",
+            "Labeled rows are checked for wrong labels in parts of about 20,000 rows. N is the number of the part to check, starting at 1.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);

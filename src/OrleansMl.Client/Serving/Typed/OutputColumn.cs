@@ -26,7 +26,7 @@ internal sealed class OutputColumn<TValue>(TypedProperty property) : OutputColum
             || (_value.IsScalar && TensorData.Elements(row) != 1)
         )
             throw new InvalidOperationException(
-                $"The property {property.Place} expects {rows} rows of {property.Datatype}{(_value.IsScalar ? " with one element per row" : "")}. The model's output '{tensor.Name}' does not match: it is {tensor.Datatype}[{string.Join(',', tensor.Shape)}]."
+                $"To fill the C# property {property.Place}, the model must return {rows} rows of {property.Datatype}{(_value.IsScalar ? " with one element per row" : "")}. However, the model's output '{tensor.Name}' is {tensor.Datatype}[{string.Join(',', tensor.Shape)}]."
             );
         var values = new TValue[rows];
         var at = 0;

@@ -71,12 +71,12 @@ internal sealed record TypedProperty(
         var tensor =
             Find(tensors)
             ?? throw new InvalidInputException(
-                $"The model {name} has no {kind} '{Tensor ?? Property.Name}'; it {verb} {ModelText.Of(tensors)}. Map the property {Place} to another tensor with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
+                $"The model {name} has no {kind} '{Tensor ?? Property.Name}'. The model {verb} these tensors: {ModelText.Of(tensors)}. Map the property {Place} to another tensor with [Tensor(\"…\")], or exclude the property with [Tensor(Ignore = true)]."
             );
         return tensor.Datatype == Datatype
             ? tensor
             : throw new InvalidInputException(
-                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. That tensor's elements correspond to {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "no .NET type"}."
+                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. The .NET type for that tensor's elements is {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "not defined"}."
             );
     }
 

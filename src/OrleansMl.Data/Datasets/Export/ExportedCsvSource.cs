@@ -57,7 +57,7 @@ internal sealed class ExportedCsvSource : IRowSource
                     letters += records[i].Length;
                     if (!TryStore(records, i, buffer.Columns[i], rows))
                         throw new InvalidInputException(
-                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected a value of type {Schema[i].Kind} in the form that 'oml dataset export' writes, got '{CellPlace.Shorten(records[i])}'. To import this file as ordinary CSV instead, use the format 'csv'."
+                            $"{_file.Name}, line {records.Line}, column '{Schema[i].Name}': expected a value of type {Schema[i].Kind}, got '{CellPlace.Shorten(records[i])}'. Values must be written the way 'oml dataset export' writes them. To import this file as ordinary CSV instead, use the format 'csv'."
                         );
                 }
                 lines[rows++] = records.Line;

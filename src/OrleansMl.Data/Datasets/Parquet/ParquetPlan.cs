@@ -78,7 +78,7 @@ internal sealed class ParquetPlan
                 return Fit(column, s.Kind) is { } fits && fits.Column.Shape.SequenceEqual(s.Shape)
                     ? fits
                     : throw new InvalidInputException(
-                        $"{file.Name}: column '{s.Name}' has the type {DatasetSchemas.Describe(column.Column)}. It must have the type {DatasetSchemas.Describe(s)} to match {_request.Files[0].Name}."
+                        $"{file.Name}: column '{s.Name}' has the type {DatasetSchemas.Describe(column.Column)}. The column must have the type {DatasetSchemas.Describe(s)}, as it does in the first file, {_request.Files[0].Name}."
                     );
             }),
         ];

@@ -42,7 +42,7 @@ internal static class TextForms
         var isCut = letters.IsCut && letters.FirstBad is 0xC2 or 0xC3;
         if (letters.Good * 10 > letters.Bad || isCut)
             throw new InvalidInputException(
-                $"{name}: the file is UTF-8 but has the invalid byte 0x{letters.FirstBad:X2} at offset {letters.FirstBadAt} (line {letters.FirstBadLine}). Fix the file, or specify its encoding (encoding=…)."
+                $"{name}: the file looks like UTF-8 but has the invalid byte 0x{letters.FirstBad:X2} at offset {letters.FirstBadAt} (line {letters.FirstBadLine}). Fix that byte. If the file is not UTF-8, specify its encoding (encoding=…)."
             );
         if (!letters.FitsWindows1252)
             throw new InvalidInputException(

@@ -39,7 +39,7 @@ internal sealed class VersionSources(MlflowCall call)
             && (decoded.Any(char.IsControl) || decoded.Split('/', '\\').Contains(".."))
         )
             throw new InvalidInputException(
-                $"Invalid model version source: '{source}'. If supplying a source as an http, https, or any other URI, leave out '..' and control characters."
+                $"Invalid model version source: '{source}'. If supplying a source as an http, https, or other URI, do not include '..' or control characters."
             );
 
         var resolved = source switch

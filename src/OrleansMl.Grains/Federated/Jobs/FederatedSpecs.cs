@@ -100,7 +100,7 @@ internal static class FederatedSpecs
         {
             if (wanted > was)
                 throw new InvalidInputException(
-                    $"federated job '{now.Name}', {key}: this setting cannot be increased from {was} to {wanted}, because devices have already taken part in this job under the current privacy budget."
+                    $"federated job '{now.Name}', {key}: cannot be increased from {was} to {wanted}. A higher value would weaken the privacy guarantee for devices that have already taken part."
                 );
         }
     }
