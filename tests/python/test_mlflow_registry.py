@@ -339,7 +339,7 @@ def test_a_stored_version_cannot_take_over_requests_without_a_version(client, si
     log_sklearn(fitted, "mixed")
     stored = "/api/v1/models/mixed/versions/2"
 
-    with pytest.raises(MlflowException, match="without a version, which version 1 currently serves"):
+    with pytest.raises(MlflowException, match="do not specify a version. Version 1 currently serves"):
         client.set_registered_model_alias("mixed", "champion", "2")
     client.set_registered_model_alias("mixed", "challenger", "2")
     assert silo.http("POST", stored + "/propose", {})[0] == 200

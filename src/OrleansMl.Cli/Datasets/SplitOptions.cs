@@ -11,7 +11,7 @@ internal static class SplitOptions
     {
         var kind = command.Option<string?>(
             "--split-by hash|random|COLUMN",
-            "How rows are assigned to splits. With 'hash' (the default), each row's split is chosen by a seeded hash of the row. With 'random', rows are assigned to splits at random, using a seed. With a column name, each row's split is read from that column."
+            "How rows are assigned to splits. With 'hash' (the default), each row's split is chosen by a seeded hash of the row. With 'random', rows are assigned to splits at random, using a seed. If you pass a column name, each row's split is read from that column."
         );
         var seed = command.Option<long?>("--seed", "Seed of the split.");
         var validation = command.Option<double?>(

@@ -58,7 +58,7 @@ internal static class TopicCommand
         );
         var backlog = command.Option(
             "--max-backlog",
-            "The maximum number of unread events per consumer group. Publishers must wait while any group is at this limit.",
+            "The maximum number of unread events per consumer group. When a consumer group has this many unread events, publishers must wait until the group reads some.",
             otherwise: TopicSpec.Default.MaxBacklog
         );
         var hours = command.Option(

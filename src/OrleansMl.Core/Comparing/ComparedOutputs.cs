@@ -24,7 +24,7 @@ internal static class ComparedOutputs
                 models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
                     ? [only with { Signature = models[i].Signature }]
                     : throw new InvalidInputException(
-                        $"Dataset {dataset.Id} has no ground truth column for model {models[i].Id}, which predicts {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}.{(models[i].Lineage.Config is null ? " To name that column, import the model with --target COLUMN." : "")}"
+                        $"Dataset {dataset.Id} has no ground truth column for model {models[i].Id}. The dataset needs a column with the true values of {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}.{(models[i].Lineage.Config is null ? " To name that column, import the model with --target COLUMN." : "")}"
                     );
         }
         if (found is not [var own, var others])

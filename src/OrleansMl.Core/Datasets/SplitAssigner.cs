@@ -65,7 +65,7 @@ public sealed class SplitAssigner
             );
         if (policy.Column is not null && policy.Kind != SplitKind.Given)
             throw new InvalidInputException(
-                $"splits: the split column '{policy.Column}' requires kind 'given', got {policy.Kind}. Set 'kind' to 'given', or do not specify a split column."
+                $"splits: 'kind' is {policy.Kind}, which does not read splits from a column. To use column '{policy.Column}', set 'kind' to 'given'. Otherwise, remove the 'column' setting."
             );
         if (policy.StratifyBy is not null && policy.Kind == SplitKind.Given)
             throw new InvalidInputException(

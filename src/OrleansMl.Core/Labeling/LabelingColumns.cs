@@ -142,7 +142,7 @@ public static partial class LabelingColumns
         return candidates is [var only]
             ? only
             : throw new InvalidInputException(
-                $"Function '{entry.Name}' needs a text column, but {dataset.Id} has {(candidates.Count == 0 ? "none" : $"several: {string.Join(", ", candidates.Take(20))}")}. Name the column in the function's 'column' setting. To choose one column for all functions, use the labeling's 'text' setting."
+                $"Function '{entry.Name}' needs a text column, but {dataset.Id} has {(candidates.Count == 0 ? "none" : $"several: {string.Join(", ", candidates.Take(20))}")}. To choose a column for this function, set its 'column' key. To choose a column for all functions, set the top-level 'text' key."
             );
     }
 

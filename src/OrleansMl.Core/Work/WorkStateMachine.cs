@@ -133,7 +133,7 @@ public sealed record WorkStateMachine
             throw new ArgumentOutOfRangeException(
                 nameof(end),
                 end.Outcome,
-                "Close records only attempts that ended unsuccessfully, so the outcome must not be 'Running' or 'Succeeded'."
+                "The outcome must not be 'Running' or 'Succeeded', because the Close method is only for attempts that ended unsuccessfully."
             );
 
         var closed = this with

@@ -254,7 +254,7 @@ internal static class MlflowExperimentEndpoints
         var experiment = await FindAsync(call);
         if (experiment.IsDeleted == isDeleted)
             throw new NotFoundException(
-                $"No Experiment with id={call.Fields.Text("experiment_id")} exists among the {(isDeleted ? "active experiments. The experiment is already deleted" : "deleted experiments. The experiment is active, so there is nothing to restore")}."
+                $"The experiment with id={call.Fields.Text("experiment_id")} {(isDeleted ? "is already deleted" : "is not deleted, so there is nothing to restore")}."
             );
 
         await call.Scope.Store.SetExperimentDeletedAsync(experiment.Id, isDeleted, call.Aborted);

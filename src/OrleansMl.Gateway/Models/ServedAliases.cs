@@ -25,7 +25,7 @@ internal static class ServedAliases
         var current = model.Aliases.GetValueOrDefault(alias, isChampion ? model.LatestVersion : 0);
         if (model.IsServable(current) && model.StoredVersions?.ContainsKey(version) == true)
             throw new ConflictException(
-                $"This change would break requests {(isChampion ? "without a version" : $"for '{alias}'")}, which version {current} currently serves. {model.ExplainNotServable(version)} {alternative}"
+                $"This change would break requests {(isChampion ? "that do not specify a version" : $"for '{alias}'")}. Version {current} currently serves those requests. {model.ExplainNotServable(version)} {alternative}"
             );
     }
 }

@@ -179,7 +179,7 @@ internal sealed partial class DatasetGrain
     {
         if (Policy is not null)
             throw new AccessRefusedException(
-                $"Dataset '{Name}' is private: its rows and statistics are not available to anyone. The dataset can only be trained on with differential privacy; see 'oml dataset privacy {Name}'."
+                $"Dataset '{Name}' is private: its rows and statistics are not available to anyone. You can use the dataset only for training with differential privacy; see 'oml dataset privacy {Name}'."
             );
     }
 

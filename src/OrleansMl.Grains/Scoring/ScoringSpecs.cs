@@ -50,7 +50,7 @@ internal static class ScoringSpecs
             );
         if (spec.Rows < 1 || spec.Rows / spec.ChunkRows >= maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': the input has {spec.Rows} rows, but must have at least 1 row and fewer than {maxChunks} times 'chunkRows' ({spec.ChunkRows}) rows. To score a larger input, increase 'chunkRows'."
+                $"job '{id}': the input has {spec.Rows} rows. An input needs at least 1 row, and must fill fewer than {maxChunks} chunks. Each chunk holds {spec.ChunkRows} rows ('chunkRows'). To score a larger input, increase 'chunkRows'."
             );
 
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))

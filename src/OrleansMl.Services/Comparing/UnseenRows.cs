@@ -41,7 +41,7 @@ internal static class UnseenRows
 
             if (document.Dataset is not null)
                 throw new InvalidInputException(
-                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, so a comparison on those rows would be biased. Because the dataset is split by the time column '{time}', its test rows become training rows as newer rows are added. Compare on {trained.Dataset.Id} or a later version, or omit 'dataset'."
+                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, so a comparison on those rows would be biased. The dataset is split by the time column '{time}', so newer dataset versions use older test rows for training. Set 'dataset' to {trained.Dataset.Id} or a later version, or omit 'dataset'."
                 );
             rows = trained.Dataset;
         }

@@ -222,7 +222,7 @@ internal sealed class BlockingPlan(
             && version.Shards.All(shard => shard.GetImportVersion() != version.Id.Version)
         )
             throw new ConflictException(
-                $"{version.Id} imported no rows of its own: it reuses the rows of earlier versions ({version.Source}). Block or unblock the version that first imported the rows."
+                $"{version.Id} cannot be blocked or unblocked, because all its rows come from earlier versions ({version.Source}). To exclude or restore rows, block or unblock the version that added them."
             );
     }
 
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"{version.Id} was created from events ({version.Source}), which later versions also contain. You can block or unblock this version only if all later versions are blocked."
+                $"To block or unblock {version.Id}, first block all later versions. They contain the same events that this version was created from ({version.Source})."
             );
     }
 

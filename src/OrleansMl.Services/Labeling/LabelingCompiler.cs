@@ -175,7 +175,7 @@ public sealed class LabelingCompiler(
             [
                 latest.Functions.FirstOrDefault(function => function.Name == name)
                     ?? throw new NotFoundException(
-                        $"use: labeling '{parts[0]}' has no function '{name}'{NearestName.Hint(name, [.. latest.Functions.Select(function => function.Name)])}"
+                        $"use: the labeling '{parts[0]}' has no function '{name}'{NearestName.Hint(name, [.. latest.Functions.Select(function => function.Name)])}"
                     ),
             ];
 

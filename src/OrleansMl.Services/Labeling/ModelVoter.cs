@@ -113,7 +113,7 @@ internal sealed class ModelVoter(
 
         return classes.FindPredicted(label)
             ?? throw new InvalidInputException(
-                $"Model {model} predicts '{label}', which is not one of the labeling's classes ({string.Join(", ", classes.Names.Take(20))}). Set the labeling function's 'predicts' key to the class that the model returns. Set its 'vote' key to the class that those rows should get."
+                $"Model {model} predicts '{label}', which is not one of the labeling's classes ({string.Join(", ", classes.Names.Take(20))}). To map the model's class to one of your classes, add two keys to the labeling function: 'predicts: MODEL_CLASS' and 'vote: YOUR_CLASS'."
             );
     }
 

@@ -141,7 +141,7 @@ internal sealed class SqlLabelLog(Database database, TimeProvider time) : ILabel
         return first.Fingerprint == command.Fingerprint
             ? first.Receipt
             : throw new ConflictException(
-                $"The command ID '{command.Id}' was already used for a different request to labeling '{labeling}'. Use a new ID for each request."
+                $"The labeling '{labeling}' already received a different request with the command ID '{command.Id}'. Use a new ID for each request."
             );
     }
 

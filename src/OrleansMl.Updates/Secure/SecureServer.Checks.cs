@@ -29,7 +29,7 @@ public sealed partial class SecureServer
                     var place = _roster.PlaceOf(of);
                     if (place < 0 || _roster.Holder(own, place) < 0 || !Took(SecureStep.Shares, of))
                         throw new InvalidDataException(
-                            $"Device {device} sent a secret share for device {of}, but device {of} never distributed a secret share to device {device}."
+                            $"Device {device} claims to hold a share of device {of}'s secret, but device {device} never received a share from device {of}."
                         );
                 }
                 break;

@@ -176,8 +176,8 @@ public sealed class SplitAssignerTests
     [Fact]
     public void Keys_that_contradict_the_kind_are_refused()
     {
-        Assert.StartsWith(
-            "splits: the split column 's' requires kind 'given'",
+        Assert.Contains(
+            "To use column 's', set 'kind' to 'given'",
             Refusal(new SplitPolicy { Column = "s" })
         );
         Assert.StartsWith(

@@ -22,7 +22,7 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "Simulate the same devices in every run that uses FILE. The devices' credentials are derived from a secret stored in FILE. If FILE does not exist, the command creates it. By default, each run simulates new devices."
+            "A file that stores the secret from which the simulated devices get their credentials. Pass the same file in a later run to simulate the same devices again. The file is created if it does not exist. By default, each run simulates new devices."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",

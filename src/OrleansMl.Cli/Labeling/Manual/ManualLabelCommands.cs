@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "Labeled rows are checked for wrong labels in parts of about 20,000 rows. N is the number of the part to check, starting at 1.",
+            "Which part of the labeled rows to check for wrong labels, starting at 1. Each part has about 20,000 rows.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);

@@ -16,7 +16,7 @@ internal sealed class MarkupStream(Stream part, string name, int longest) : Forw
         _run = first < 0 ? _run + read : Math.Max(_run + first, read - got.LastIndexOf((byte)'<'));
         if (_run > longest)
             throw new InvalidInputException(
-                $"{name}: expected strings of at most {longest} bytes in the workbook (Data:{nameof(DataOptions.MaxRecordLength)}), got a longer one."
+                $"{name}: a string in the workbook is too long. Only strings of at most {longest} bytes are allowed (Data:{nameof(DataOptions.MaxRecordLength)})."
             );
         if (first >= 0)
             _run = read - got.LastIndexOf((byte)'<');

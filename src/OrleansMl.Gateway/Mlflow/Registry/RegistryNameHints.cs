@@ -43,7 +43,7 @@ internal static class RegistryNameHints
                     record.Model
                 )
                 ? new NotFoundException(
-                    $"'{name}' is a model's name in MLflow. Outside MLflow, use the name '{record.Model}'."
+                    $"Model not found: '{name}' is a model's name in MLflow. Outside MLflow, use the name '{record.Model}'."
                 )
                 : error;
         }

@@ -57,7 +57,7 @@ internal static class SequenceRules
         if (policy.ImplicitStart && parameters.SequenceStep <= 1)
             return new(SequenceMove.Begin);
         throw new InvalidInputException(
-            $"{Name(state, request)} is not running: {DescribeInactive(state, policy, isRetained)} To start the sequence, send a request with the parameter 'sequence_start'."
+            $"{Name(state, request)} is not running, because {DescribeInactive(state, policy, isRetained)} To start the sequence, send a request with the parameter 'sequence_start'."
         );
     }
 

@@ -107,7 +107,7 @@ internal static class Comparisons
         var isSum = values.Any(value => value.Has(SqlTraits.IntervalSum));
         if (isSum && !hasNumber && values.All(value => value.Type is not SqlType.Null))
             throw new SqlExpressionException(
-                $"{user} cannot compare a sum of intervals with another value; convert both values to seconds with epoch()"
+                $"a sum of intervals cannot be compared with another value using {user}; convert both values to seconds with epoch()"
             );
         return Conversions.Unify(values, user, parsesText: isEquality);
     }
