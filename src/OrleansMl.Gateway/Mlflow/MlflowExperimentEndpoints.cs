@@ -254,7 +254,7 @@ internal static class MlflowExperimentEndpoints
         var experiment = await FindAsync(call);
         if (experiment.IsDeleted == isDeleted)
             throw new NotFoundException(
-                $"The experiment with id={call.Fields.Text("experiment_id")} {(isDeleted ? "is already deleted" : "is not deleted, so there is nothing to restore")}."
+                $"No Experiment with id={call.Fields.Text("experiment_id")} can be {(isDeleted ? "deleted: that experiment is already deleted" : "restored: that experiment has not been deleted")}."
             );
 
         await call.Scope.Store.SetExperimentDeletedAsync(experiment.Id, isDeleted, call.Aborted);
