@@ -9,21 +9,18 @@ using Polly.Retry;
 
 namespace OrleansMl.Storage.Operations;
 
-/// <summary>Repeats work while the database is away, up to a bound, and then says so.</summary>
-internal sealed partial class DatabaseRetry
+/// <summary>Retries database work after transient failures, up to a time limit.</summary>
+internal sealed partial class DatabaseRetry(
+    TimeSpan limit,
+    TimeProvider time,
+    ILogger<DatabaseRetry> logger
+)
 {
     private static readonly ResiliencePropertyKey<long> Started = new("started");
-    private readonly ResiliencePipeline _pipeline;
-    private readonly TimeProvider _time;
-    private readonly TimeSpan _limit;
-    private readonly ILogger _logger;
+    private readonly ILogger _logger = logger;
 
-    public DatabaseRetry(TimeSpan limit, TimeProvider time, ILogger<DatabaseRetry> logger)
-    {
-        _time = time;
-        _limit = limit;
-        _logger = logger;
-        _pipeline = new ResiliencePipelineBuilder { TimeProvider = time }
+    private ResiliencePipeline Pipeline =>
+        field ??= new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(
                 new RetryStrategyOptions
                 {
@@ -49,7 +46,6 @@ internal sealed partial class DatabaseRetry
                 }
             )
             .Build();
-    }
 
     /// <summary>Whether the same call may succeed later: the server is gone or restarting, a lock is held, a deadlock was broken.</summary>
     public static bool IsTransient(Exception? exception) =>
@@ -71,15 +67,19 @@ internal sealed partial class DatabaseRetry
         CancellationToken cancellationToken
     )
     {
-        var context = ResilienceContextPool.Shared.Get(what, cancellationToken);
-        context.Properties.Set(Started, _time.GetTimestamp());
+        cancellationToken.ThrowIfCancellationRequested();
+        var started = time.GetTimestamp();
         try
         {
-            return await _pipeline.ExecuteAsync(
-                static async (ctx, run) => await run(ctx.CancellationToken),
-                context,
-                work
-            );
+            // Nearly every call succeeds at once. Bypassing Polly then saves time per statement, and loading it at startup.
+            try
+            {
+                return await work(cancellationToken);
+            }
+            catch (DbException e) when (IsTransient(e))
+            {
+                return await RetryAsync(what, started, e, work, cancellationToken);
+            }
         }
         catch (DbException e) when (IsDiskFull(e))
         {
@@ -91,8 +91,34 @@ internal sealed partial class DatabaseRetry
         catch (DbException e) when (IsTransient(e))
         {
             throw new UnavailableException(
-                $"The database {location} could not {what} after retrying for {_limit.TotalSeconds:0} s: {e.Message} Check that the database is running and that the connection string is correct.",
+                $"The database {location} could not {what} after retrying for {limit.TotalSeconds:0} s: {e.Message} Check that the database is running and that the connection string is correct.",
                 e
+            );
+        }
+    }
+
+    private async Task<T> RetryAsync<T>(
+        string what,
+        long started,
+        DbException firstFailure,
+        Func<CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken
+    )
+    {
+        var context = ResilienceContextPool.Shared.Get(what, cancellationToken);
+        context.Properties.Set(Started, started);
+        try
+        {
+            // The pipeline gets the first failure as its first attempt, so that it logs and waits before it retries.
+            var attempts = 0;
+            return await Pipeline.ExecuteAsync(
+                async retry =>
+                    await (
+                        attempts++ == 0
+                            ? Task.FromException<T>(firstFailure)
+                            : work(retry.CancellationToken)
+                    ),
+                context
             );
         }
         finally
