@@ -57,6 +57,7 @@ return await BenchCommand.RunAsync(
         [AggregationChild.Name] = AggregationChild.Run,
         [LoadCycles.Name] = LoadCycles.Run,
         ["serving-peer"] = ServingPeer.Run,
+        [BareServer.Name] = BareServer.Run,
         ["serving-load"] = LoadGenerator.Run,
         [StreamingChild.Name] = StreamingChild.Run,
         [RobustChild.Name] = RobustChild.Run,

@@ -20,12 +20,20 @@ internal sealed class PeerProcess : IAsyncDisposable
 
     /// <summary>Starts it with the models <c>NAME=FILE</c>.</summary>
     /// <exception cref="InvalidOperationException">It ended.</exception>
-    public static async Task<PeerProcess> StartAsync(
+    public static Task<PeerProcess> StartAsync(
         IEnumerable<string> models,
+        CancellationToken cancellationToken
+    ) => StartAsync("serving-peer", models, cancellationToken);
+
+    /// <summary>Starts one of this program's servers.</summary>
+    /// <exception cref="InvalidOperationException">The server exited.</exception>
+    public static async Task<PeerProcess> StartAsync(
+        string server,
+        IEnumerable<string> arguments,
         CancellationToken cancellationToken
     )
     {
-        var start = Measurement.Self(["serving-peer", .. models]);
+        var start = Measurement.Self([server, .. arguments]);
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         // As a service made with the web SDK has it, and the silo.

@@ -26,10 +26,11 @@ internal static class ServingBench
         var all = Cases();
         var cases = all.FindAll(each => (options.Only ?? each.Name) == each.Name);
         var hasTwoSilos = options.Only is null or TwoSilos;
-        if (cases.Count == 0 && !hasTwoSilos)
+        var hasLowerBound = options.Only is null or LowerBound.Name;
+        if (cases.Count == 0 && !hasTwoSilos && !hasLowerBound)
             return ReportsBench.UnknownPart(
                 options.Only!,
-                [.. all.Select(each => each.Name), TwoSilos]
+                [.. all.Select(each => each.Name), TwoSilos, LowerBound.Name]
             );
 
         var folder = Directory.CreateTempSubdirectory("oml-bench-serving-").FullName;
@@ -43,6 +44,8 @@ internal static class ServingBench
             List<BenchRow> rows = [.. cases.SelectMany(each => each.Rows(each))];
             if (hasTwoSilos)
                 rows.Add(await SiloPairs.MeasureAsync(options, small, folder, cancellationToken));
+            if (hasLowerBound)
+                rows.AddRange(await LowerBound.MeasureAsync(options, small, folder, cancellationToken));
             return new BenchReport(BenchReport.DescribeMachine(), rows);
         }
         finally
