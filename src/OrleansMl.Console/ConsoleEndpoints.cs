@@ -20,6 +20,7 @@ using OrleansMl.Console.Training;
 using OrleansMl.Console.Trust;
 using OrleansMl.Console.Work;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console;
@@ -37,6 +38,15 @@ public static class ConsoleEndpoints
     public static void MapOrleansMlConsole(this IEndpointRouteBuilder routes)
     {
         ArgumentNullException.ThrowIfNull(routes);
+        routes.ServiceProvider.GetRequiredService<DeferredRoutes>().Add(IsForConsole, MapPages);
+    }
+
+    private static bool IsForConsole(HttpRequest request) =>
+        request.Path.Value is null or "" or "/"
+        || request.Path.StartsWithSegments(Root, StringComparison.OrdinalIgnoreCase);
+
+    private static void MapPages(IEndpointRouteBuilder routes)
+    {
         // MLflow's client prints links to the server's root. A browser keeps their fragment when it is redirected.
         routes
             .MapGet("/", (HttpContext context) => Page.SeeOther(context, Root))

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using OrleansMl.Console.Datasets;
 using OrleansMl.Console.Federated;
@@ -70,6 +71,7 @@ public static class ConsoleServiceCollectionExtensions
         // Otherwise SignalR compiles about 90 expression trees at startup, for return types that Blazor's hub does not use.
         AppContext.SetSwitch("Microsoft.AspNetCore.SignalR.Hub.IsCustomAwaitableSupported", false);
         services.AddRazorComponents().AddInteractiveServerComponents();
+        DeferKeyRing(services);
         services
             .AddOptions<CircuitOptions>()
             .Configure<IOptions<ConsoleOptions>>(
@@ -77,6 +79,17 @@ public static class ConsoleServiceCollectionExtensions
                     circuits.DisconnectedCircuitMaxRetained = console.Value.MaxLiveViews
             );
         return services;
+    }
+
+    // Data protection would parse its keys at startup. Without its hosted service, it does so for the first page that needs them.
+    private static void DeferKeyRing(IServiceCollection services)
+    {
+        var loader = services.FirstOrDefault(service =>
+            service.ServiceType == typeof(IHostedService)
+            && service.ImplementationType?.Assembly == typeof(IKeyManager).Assembly
+        );
+        if (loader is not null)
+            services.Remove(loader);
     }
 
     private static void AddDatasets(IServiceCollection services)

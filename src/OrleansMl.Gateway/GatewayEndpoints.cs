@@ -1,4 +1,7 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Events;
@@ -73,7 +76,7 @@ public static class GatewayEndpoints
         ScorerEndpoints.Map(app);
         GraphQlEndpoint.Map(app);
         DeviceEndpoints.Map(app);
-        DeviceGrpcService.Map(app);
+        DeviceGrpcService.MapProto(app);
         FederatedJobEndpoints.Map(app);
         FederatedDeviceEndpoints.Map(app);
         WatchEndpoints.Map(app);
@@ -84,18 +87,16 @@ public static class GatewayEndpoints
         GroupEndpoints.Map(app);
         InferenceEndpoints.Map(app);
         RepositoryEndpoints.Map(app);
-        GrpcEndpoints.Map(app);
+        GrpcEndpoints.MapProto(app);
         KeyEndpoints.Map(app);
         ProjectEndpoints.Map(app);
         LimitEndpoints.Map(app);
         ClusterTokenEndpoints.Map(app);
         AuditEndpoints.Map(app);
-        app.MapOpenApi("/openapi/{documentName}.json").IsOpen();
-        app.MapScalarApiReference(
-                "/docs",
-                options => options.WithTitle("OrleansMl").DisableDefaultFonts()
-            )
-            .IsOpen();
+
+        var deferred = app.Services.GetRequiredService<DeferredRoutes>();
+        deferred.Add(IsGrpc, MapGrpc);
+        deferred.Add(IsApiReference, MapApiReference);
         return app;
     }
 
@@ -111,6 +112,7 @@ public static class GatewayEndpoints
         app.UseMiddleware<FrontMiddleware>();
         // After it: routes are chosen by the path and the type that it leaves.
         PredictionOrigins.Use(app);
+        app.Services.GetRequiredService<DeferredRoutes>().Use(app);
         app.UseRouting();
         app.UseMiddleware<ServingTimeMiddleware>();
         app.UseMiddleware<PoolMiddleware>();
@@ -118,5 +120,28 @@ public static class GatewayEndpoints
         app.UseMiddleware<AccessMiddleware>();
         app.UseMiddleware<LimitMiddleware>();
         return app;
+    }
+
+    private static bool IsGrpc(HttpRequest request) =>
+        request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
+
+    private static void MapGrpc(IEndpointRouteBuilder routes)
+    {
+        DeviceGrpcService.MapService(routes);
+        GrpcEndpoints.MapServices(routes);
+    }
+
+    private static bool IsApiReference(HttpRequest request) =>
+        request.Path.StartsWithSegments("/openapi", StringComparison.OrdinalIgnoreCase)
+        || request.Path.StartsWithSegments("/docs", StringComparison.OrdinalIgnoreCase);
+
+    private static void MapApiReference(IEndpointRouteBuilder routes)
+    {
+        routes.MapOpenApi("/openapi/{documentName}.json").IsOpen();
+        routes.MapScalarApiReference(
+                "/docs",
+                options => options.WithTitle("OrleansMl").DisableDefaultFonts()
+            )
+            .IsOpen();
     }
 }

@@ -108,6 +108,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ServerHealth>();
         services.AddSingleton<ServingDescription>();
         services.AddSingleton<ModelRepository>();
+        services.AddSingleton<DeferredRoutes>();
         GrpcEndpoints.Add(services);
         FederatedEndpoints.Add(services);
         services.AddSingleton<PipelineSaving>();

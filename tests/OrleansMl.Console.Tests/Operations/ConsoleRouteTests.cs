@@ -21,9 +21,7 @@ public sealed class ConsoleRouteTests(ConsoleWorld world)
     private List<RouteEndpoint> Endpoints =>
         [
             .. world
-                .Silo.Services.GetRequiredService<IEnumerable<EndpointDataSource>>()
-                .SelectMany(source => source.Endpoints)
-                .OfType<RouteEndpoint>()
+                .Silo.Services.AllRoutes()
                 .Where(endpoint =>
                     endpoint.RoutePattern.RawText!.StartsWith("/console", StringComparison.Ordinal)
                 ),

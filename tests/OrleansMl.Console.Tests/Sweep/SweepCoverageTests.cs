@@ -19,8 +19,7 @@ public sealed class SweepCoverageTests(ConsoleWorld world)
     public void Every_page_of_the_console_is_in_the_sweep()
     {
         var routes = world
-            .Silo.Services.GetRequiredService<EndpointDataSource>()
-            .Endpoints.OfType<RouteEndpoint>()
+            .Silo.Services.AllRoutes()
             .Where(route =>
                 route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods.Contains("GET")
                 == true

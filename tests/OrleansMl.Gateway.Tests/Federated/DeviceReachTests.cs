@@ -166,9 +166,7 @@ public sealed partial class DeviceReachTests(GatewayCluster cluster)
         DeviceGateway world
     ) =>
         world
-            .Gateway.Services.GetRequiredService<IEnumerable<EndpointDataSource>>()
-            .SelectMany(source => source.Endpoints)
-            .OfType<RouteEndpoint>()
+            .Gateway.Services.AllRoutes()
             .SelectMany(endpoint =>
                 (
                     endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET"]

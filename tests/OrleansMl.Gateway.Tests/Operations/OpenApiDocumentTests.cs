@@ -43,9 +43,7 @@ public sealed partial class OpenApiDocumentTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         var document = await gateway.GetAsync<JsonNode>("/openapi/v1.json");
         var endpoints = gateway
-            .Services.GetRequiredService<IEnumerable<EndpointDataSource>>()
-            .SelectMany(source => source.Endpoints)
-            .OfType<RouteEndpoint>()
+            .Services.AllRoutes()
             .ToLookup(endpoint => Plain(endpoint.RoutePattern.RawText!));
         var names = new HashSet<string>();
         var lacking = new List<string>();

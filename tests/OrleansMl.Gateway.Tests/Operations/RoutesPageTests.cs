@@ -21,9 +21,7 @@ public sealed class RoutesPageTests(GatewayCluster cluster)
         var page = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
         var table = Table(
             gateway
-                .Services.GetRequiredService<IEnumerable<EndpointDataSource>>()
-                .SelectMany(source => source.Endpoints)
-                .OfType<RouteEndpoint>()
+                .Services.AllRoutes()
         );
         var from = page.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
         var to = page.IndexOf(End, StringComparison.Ordinal);

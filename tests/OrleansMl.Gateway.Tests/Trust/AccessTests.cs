@@ -54,9 +54,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     {
         await using var gateway = await StartAsync();
         var endpoints = gateway
-            .Services.GetRequiredService<IEnumerable<EndpointDataSource>>()
-            .SelectMany(source => source.Endpoints)
-            .OfType<RouteEndpoint>()
+            .Services.AllRoutes()
             .ToList();
 
         Assert.True(endpoints.Count > 20);

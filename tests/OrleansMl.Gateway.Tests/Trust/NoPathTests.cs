@@ -94,9 +94,7 @@ public sealed class NoPathTests(GatewayCluster cluster)
         string value
     ) =>
         from endpoint in gateway
-            .Services.GetRequiredService<IEnumerable<EndpointDataSource>>()
-            .SelectMany(source => source.Endpoints)
-            .OfType<RouteEndpoint>()
+            .Services.AllRoutes()
         where !endpoint.DisplayName!.Contains("gRPC", StringComparison.Ordinal)
         from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? []
         select (

@@ -39,9 +39,13 @@ internal sealed class DeviceGrpcService(
     private const string ProtoFile = "federated.proto";
     private const int ChunkBytes = 1 << 20;
 
-    public static void Map(IEndpointRouteBuilder routes)
-    {
+    /// <summary>Maps this service.</summary>
+    public static void MapService(IEndpointRouteBuilder routes) =>
         routes.MapGrpcService<DeviceGrpcService>().IsOpen();
+
+    /// <summary>Maps the download of the protocol definition.</summary>
+    public static void MapProto(IEndpointRouteBuilder routes)
+    {
         routes
             .MapGet(
                 $"/proto/{ProtoFile}",

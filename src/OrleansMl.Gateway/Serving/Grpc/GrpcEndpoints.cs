@@ -35,7 +35,8 @@ internal static class GrpcEndpoints
             );
     }
 
-    public static void Map(IEndpointRouteBuilder routes)
+    /// <summary>Maps the inference, health and reflection services.</summary>
+    public static void MapServices(IEndpointRouteBuilder routes)
     {
         routes.MapGrpcService<InferenceGrpcService>().Add(Declare);
         routes.MapGrpcService<GrpcHealthService>().IsOpen();
@@ -43,6 +44,11 @@ internal static class GrpcEndpoints
             .MapGrpcReflectionService()
             .Needs(Permission.Predict | Permission.Read)
             .FiltersByProject();
+    }
+
+    /// <summary>Maps the download of the protocol definition.</summary>
+    public static void MapProto(IEndpointRouteBuilder routes)
+    {
         routes
             .MapGet($"/proto/{ProtoFile}", Proto)
             .WithTags("Open Inference Protocol v2")

@@ -13,8 +13,7 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
 {
     private IEnumerable<RouteEndpoint> Routes =>
         silo
-            .Silo.Services.GetRequiredService<EndpointDataSource>()
-            .Endpoints.OfType<RouteEndpoint>();
+            .Silo.Services.AllRoutes();
 
     [Fact]
     public void The_table_lists_every_route_and_every_grain_method_that_clients_can_call()
