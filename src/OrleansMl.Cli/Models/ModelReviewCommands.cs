@@ -19,7 +19,7 @@ internal static class ModelReviewCommands
         var off = command.Option<bool>("--off", "Don't require approval.");
         var owner = command.Option<string?>(
             "--owner NAME",
-            "Restrict who may approve or decline a version. By default, everyone with permission to change the served version may approve versions. Nobody can approve their own proposal."
+            "The only user who may approve or decline versions. By default, everyone with permission to change the served version may approve versions. A user who proposes a version cannot approve it."
         );
         command.Examples("oml model review churn --owner ann", "oml model review churn --off");
         return command.Runs(async session =>

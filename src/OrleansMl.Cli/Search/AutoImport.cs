@@ -107,7 +107,7 @@ internal sealed class AutoImport(
             when (keepsColumns && error.Code == OrleansMlErrorCodes.InvalidInput)
         {
             throw new InvalidInputException(
-                $"{Path.GetFileName(file)} does not match the columns of the existing dataset '{dataset}': {error.Message} The dataset name was derived from the file name. To create a separate dataset, pass a different --name. To replace the existing dataset, pass --name {dataset}.",
+                $"{Path.GetFileName(file)} does not match the columns of the existing dataset '{dataset}': {error.Message} The dataset name was derived from the file name. To create a separate dataset, pass a different --name. To confirm that this file should replace the existing dataset, pass --name {dataset} explicitly.",
                 error
             );
         }

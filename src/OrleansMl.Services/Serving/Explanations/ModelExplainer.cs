@@ -202,7 +202,7 @@ public sealed class ModelExplainer(
             : ((long)explain.Samples * (players - 1)) + 2;
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
-                $"explain: the request needs {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). The request has {rows} rows of {players} features. Use fewer rows, fewer 'samples', or a larger patch size (the 'patch' setting)."
+                $"explain: the request needs {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). The request has {rows} rows, each with {players} features to explain. Use fewer rows or fewer 'samples'. For images, a larger 'patch' size gives fewer features."
             );
     }
 
