@@ -123,7 +123,8 @@ public static class GatewayEndpoints
     }
 
     private static bool IsGrpc(HttpRequest request) =>
-        request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
+        request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
+        == true;
 
     private static void MapGrpc(IEndpointRouteBuilder routes)
     {
@@ -138,7 +139,8 @@ public static class GatewayEndpoints
     private static void MapApiReference(IEndpointRouteBuilder routes)
     {
         routes.MapOpenApi("/openapi/{documentName}.json").IsOpen();
-        routes.MapScalarApiReference(
+        routes
+            .MapScalarApiReference(
                 "/docs",
                 options => options.WithTitle("OrleansMl").DisableDefaultFonts()
             )

@@ -72,7 +72,11 @@ public sealed class DeferredRoutes(IServiceProvider services) : EndpointDataSour
 
             var routes = new Builder(services, _app!);
             part.Map(routes);
-            _endpoints = [.. _endpoints, .. routes.DataSources.SelectMany(source => source.Endpoints)];
+            _endpoints =
+            [
+                .. _endpoints,
+                .. routes.DataSources.SelectMany(source => source.Endpoints),
+            ];
 
             // The signal rebuilds the router on this thread. Only then may other requests for these routes pass.
             var changed = _changed;

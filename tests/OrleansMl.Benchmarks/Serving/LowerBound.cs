@@ -15,7 +15,10 @@ internal static class LowerBound
     )
     {
         var request = LoadRequest.PeerBinary(Model, 1);
-        await using var peer = await PeerProcess.StartAsync([$"{Model}={model}"], cancellationToken);
+        await using var peer = await PeerProcess.StartAsync(
+            [$"{Model}={model}"],
+            cancellationToken
+        );
         await using var polling = await StartBareAsync(polls: true);
         await using var sleeping = await StartBareAsync(polls: false);
 

@@ -45,7 +45,9 @@ internal static class ServingBench
             if (hasTwoSilos)
                 rows.Add(await SiloPairs.MeasureAsync(options, small, folder, cancellationToken));
             if (hasLowerBound)
-                rows.AddRange(await LowerBound.MeasureAsync(options, small, folder, cancellationToken));
+                rows.AddRange(
+                    await LowerBound.MeasureAsync(options, small, folder, cancellationToken)
+                );
             return new BenchReport(BenchReport.DescribeMachine(), rows);
         }
         finally

@@ -19,10 +19,7 @@ public sealed class RoutesPageTests(GatewayCluster cluster)
         await using var gateway = await TestGateway.StartAsync(cluster);
         var file = PathOf("docs", "reference/http-api.md");
         var page = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
-        var table = Table(
-            gateway
-                .Services.AllRoutes()
-        );
+        var table = Table(gateway.Services.AllRoutes());
         var from = page.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
         var to = page.IndexOf(End, StringComparison.Ordinal);
         if (Environment.GetEnvironmentVariable("OML_REGENERATE") == "1")

@@ -53,9 +53,7 @@ public sealed class AccessTests(GatewayCluster cluster)
     public async Task Every_route_declares_what_it_needs_and_every_change_is_audited()
     {
         await using var gateway = await StartAsync();
-        var endpoints = gateway
-            .Services.AllRoutes()
-            .ToList();
+        var endpoints = gateway.Services.AllRoutes().ToList();
 
         Assert.True(endpoints.Count > 20);
         Assert.Empty(

@@ -93,8 +93,7 @@ public sealed class NoPathTests(GatewayCluster cluster)
         TestGateway gateway,
         string value
     ) =>
-        from endpoint in gateway
-            .Services.AllRoutes()
+        from endpoint in gateway.Services.AllRoutes()
         where !endpoint.DisplayName!.Contains("gRPC", StringComparison.Ordinal)
         from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? []
         select (

@@ -11,9 +11,7 @@ namespace OrleansMl.Silo.Tests.Trust.Projects;
 
 public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectSilo>
 {
-    private IEnumerable<RouteEndpoint> Routes =>
-        silo
-            .Silo.Services.AllRoutes();
+    private IEnumerable<RouteEndpoint> Routes => silo.Silo.Services.AllRoutes();
 
     [Fact]
     public void The_table_lists_every_route_and_every_grain_method_that_clients_can_call()
