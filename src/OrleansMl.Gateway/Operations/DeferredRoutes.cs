@@ -59,7 +59,8 @@ public sealed class DeferredRoutes(IServiceProvider services) : EndpointDataSour
     private async Task MapThenContinueAsync(Part part, HttpContext context, RequestDelegate next)
     {
         // The request may be on a socket thread, which other connections are waiting for.
-        await Task.Run(() => Map(part), context.RequestAborted);
+        // Requests share one task, so that a burst of them does not block a pool thread each.
+        await (part.Mapping ??= Task.Run(() => Map(part), CancellationToken.None));
         await InvokeAsync(context, next);
     }
 
@@ -86,7 +87,10 @@ public sealed class DeferredRoutes(IServiceProvider services) : EndpointDataSour
         }
     }
 
-    private sealed record Part(Func<HttpRequest, bool> IsNeeded, Action<IEndpointRouteBuilder> Map);
+    private sealed record Part(Func<HttpRequest, bool> IsNeeded, Action<IEndpointRouteBuilder> Map)
+    {
+        public Task? Mapping { get; set; }
+    }
 
     private sealed class Builder(IServiceProvider services, IEndpointRouteBuilder app)
         : IEndpointRouteBuilder
