@@ -132,10 +132,19 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             start: StartWeights.Read(job.Start)
         );
         // The configuration counts the steps of all slots.
-        if (plan.Trainer.MaxSteps is { } steps && job.Part.Of > 1)
+        if (job.Part.Of is > 1 and var slots)
             plan = plan with
             {
-                Trainer = plan.Trainer with { MaxSteps = Math.Max(1, steps / job.Part.Of) },
+                Trainer = plan.Trainer with
+                {
+                    MaxSteps = plan.Trainer.MaxSteps is { } steps
+                        ? Math.Max(1, steps / slots)
+                        : null,
+                    Schedule = plan.Trainer.Schedule with
+                    {
+                        WarmupSteps = plan.Trainer.Schedule.WarmupSteps / slots,
+                    },
+                },
             };
 
         var diagnosis = RunDiagnosis.Start(job, plan, observer);

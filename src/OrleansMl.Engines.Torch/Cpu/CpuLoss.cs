@@ -55,7 +55,7 @@ internal sealed unsafe class CpuLoss(HeadPlan head, int index, Activations outpu
         }
 
         var (values, gradients) = (output.Values(labels.Length), output.Gradients(labels.Length));
-        var (scale, loss) = ((float)(head.Weight / totalWeight), 0.0);
+        var (scale, loss) = (totalWeight > 0 ? (float)(head.Weight / totalWeight) : 0, 0.0);
         var (kept, spread) = (1 - head.LabelSmoothing, head.LabelSmoothing / _classes.Length);
         for (var row = 0; row < labels.Length; row++)
         {

@@ -22,6 +22,7 @@ internal sealed class TableFiller
     private readonly TrainingPart _part;
     private readonly ProbabilityLoader _probabilities;
     private readonly long[] _dealt = new long[2];
+    private readonly HashSet<(bool IsEarlier, int Head, long Class)> _dealtClasses = [];
     private readonly int[] _filled;
     private readonly long[] _seen;
     private readonly List<(int Version, int Start)>[] _parts;
@@ -110,6 +111,8 @@ internal sealed class TableFiller
             if (!kept)
                 return -1;
             number = earlier ? _counted.Count : 0;
+            if (_part.Of > 1)
+                RecordClasses(batch, row, earlier);
         }
         // Dealt like cards, new rows and earlier ones apart.
         if (split == 0 && _dealt[number == 0 ? 0 : 1]++ % _part.Of != _part.Place)
@@ -148,6 +151,34 @@ internal sealed class TableFiller
                 (table, i) => table.First(_filled[i]) with { Parts = [.. PartsOf(i)] }
             ),
         ];
+    }
+
+    /// <summary>Returns each output's classes in the chosen rows of all slots (null for all classes), or null if no such rows were dealt.</summary>
+    public IReadOnlyList<long[]?>? ClassesOfAllSlots(bool includesEarlier)
+    {
+        if (_dealtClasses.Count == 0)
+            return null;
+
+        var byHead = _dealtClasses
+            .Where(seen => includesEarlier || !seen.IsEarlier)
+            .ToLookup(seen => seen.Head, seen => seen.Class);
+        return [.. _heads.Select((head, i) => Present(head, [.. byHead[i].Distinct().Order()]))];
+
+        static long[]? Present(HeadPlan head, long[] classes) =>
+            classes.Length == 0 || classes.Length == head.Classes.Count ? null : classes;
+    }
+
+    private void RecordClasses(DatasetBatch batch, int row, bool isEarlier)
+    {
+        for (var i = 0; i < _heads.Count; i++)
+        {
+            if (_tables[0].Targets[i] is not TargetColumn.Category)
+                continue;
+
+            var label = CategoryText.Of(_heads[i].Source, batch.Columns[_targets[i]], row) ?? "";
+            if (_classes[i].TryGetValue(label, out var number))
+                _dealtClasses.Add((isEarlier, i, number));
+        }
     }
 
     private IEnumerable<RowPart> PartsOf(int table) =>

@@ -130,6 +130,7 @@ internal sealed class TableLoader(
         )
         {
             Earlier = filled[3],
+            ClassesOfAllSlots = filler.ClassesOfAllSlots(includesEarlier: continuation?.Replay > 0),
             Order = replayed ? Rehearsal.Order(filled[0], filled[3], choice!.Classes, plan) : null,
         };
     }

@@ -22,6 +22,9 @@ internal sealed record TrainingTables(
     /// <summary>The training rows of an epoch, some of them several times; null: each once.</summary>
     public int[]? Order { get; init; }
 
+    /// <summary>For each output, the classes in the training rows of all slots; set only if a distributed run trains on new rows.</summary>
+    public IReadOnlyList<long[]?>? ClassesOfAllSlots { get; init; }
+
     /// <summary>The training rows that are scored if not all of them can be; see <see cref="ScoredTrain"/>.</summary>
     public SplitTable? TrainSample { get; init; }
 

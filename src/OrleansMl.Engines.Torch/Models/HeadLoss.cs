@@ -57,20 +57,38 @@ internal sealed class HeadLoss : IDisposable
         torch.Tensor? total = null;
         for (var i = 0; i < _heads.Count; i++)
         {
-            var loss =
-                _heads[i].Loss is LossKind.Contrastive
-                    ? PairLoss.Of(_heads[i], outputs[i])
-                    : Of(
-                        i,
-                        outputs[i],
-                        batch.Targets[i],
-                        batch.Probabilities.ElementAtOrDefault(i)
-                    );
-            if (_heads[i].Weight != 1)
-                loss = loss.mul(_heads[i].Weight);
+            var loss = OfHead(i, outputs[i], batch);
             total = total is null ? loss : total + loss;
         }
         return total!;
+    }
+
+    /// <summary>Returns one head's share of the loss.</summary>
+    public torch.Tensor OfHead(int index, torch.Tensor output, Batch batch)
+    {
+        var head = _heads[index];
+        var loss =
+            head.Loss is LossKind.Contrastive
+                ? PairLoss.Of(head, output)
+                : Of(
+                    index,
+                    output,
+                    batch.Targets[index],
+                    batch.Probabilities.ElementAtOrDefault(index)
+                );
+        return head.Weight == 1 ? loss : loss.mul(head.Weight);
+    }
+
+    /// <summary>Returns what a head's mean loss was divided by: the batch's rows, or the sum of their class weights.</summary>
+    public double WeightOf(int index, Batch batch)
+    {
+        if (_classWeights[index] is not { } weights)
+            return batch.Rows;
+
+        var byRow =
+            batch.Probabilities.ElementAtOrDefault(index)?.mul(weights)
+            ?? weights.index_select(0, batch.Targets[index]);
+        return byRow.sum().item<float>();
     }
 
     private torch.Tensor Of(
@@ -102,10 +120,19 @@ internal sealed class HeadLoss : IDisposable
                 output.view(-1),
                 probabilities
             ),
+            LossKind.CrossEntropy when weights is not null => WeightedMean(
+                cross_entropy(
+                    output,
+                    target,
+                    weights,
+                    reduction: torch.nn.Reduction.Sum,
+                    label_smoothing: head.LabelSmoothing
+                ),
+                weights.index_select(0, target).sum()
+            ),
             LossKind.CrossEntropy => cross_entropy(
                 output,
                 target,
-                weights,
                 label_smoothing: head.LabelSmoothing
             ),
             LossKind.BinaryCrossEntropy => Binary(head, output.view(-1), target),
@@ -131,8 +158,12 @@ internal sealed class HeadLoss : IDisposable
         var losses = log_softmax(output, 1).mul(smoothed).neg();
         return weights is null
             ? losses.sum() / probabilities.sum()
-            : losses.mul(weights).sum() / probabilities.mul(weights).sum();
+            : WeightedMean(losses.mul(weights).sum(), probabilities.mul(weights).sum());
     }
+
+    /// <summary>A batch whose classes all have the weight 0 has no loss, instead of 0 divided by 0.</summary>
+    private static torch.Tensor WeightedMean(torch.Tensor sum, torch.Tensor weight) =>
+        sum.mul(weight.sign()) / weight.clamp_min(1e-30);
 
     private static torch.Tensor SoftBinary(
         HeadPlan head,

@@ -125,7 +125,12 @@ internal sealed class PrivateTrainer : TrainingAttempt
     {
         using var scope = torch.NewDisposeScope();
         if (_plan.Continuation is { } continuation)
+        {
             _optimizer.SetShares(name => continuation.Rates.Of(name, Length.EpochOf(_step)));
+            _optimizer.SetDelays(name =>
+                continuation.Rates.FrozenEpochs(name) * Length.StepsPerEpoch
+            );
+        }
 
         _gradients.Set();
         var rate = LearningRateSchedule.At(

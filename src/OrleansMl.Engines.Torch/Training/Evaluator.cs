@@ -61,12 +61,14 @@ internal sealed class Evaluator(
             var batch = assembler.Assemble(batchRows.AsSpan(0, count), start);
             var there = batch.To(batcher.Device);
             var outputs = batcher.Infer(there, part => network.Forward(part, training: false));
-            var mean = loss.Of(outputs, there).item<float>();
-            foreach (var metrics in into)
-                metrics.AddLoss(mean, count);
             var predictions = HeadPrediction.Of(network.Plan.Heads, outputs);
             for (var i = 0; i < outputs.Count; i++)
             {
+                var mean = loss.OfHead(i, outputs[i], there).item<float>();
+                var weight = loss.WeightOf(i, there);
+                foreach (var metrics in into)
+                    metrics.AddLoss(mean, weight, i);
+
                 if (network.Plan.Heads[i].Type is FeatureType.Representation)
                 {
                     var matched = PairLoss.Matched(outputs[i]);

@@ -22,6 +22,7 @@ internal abstract class Optimizer : IDisposable
         Config = trainer.Optimizer;
         Trained = parameters.Trained;
         Shares = [.. Trained.Select(_ => 1.0)];
+        Delays = new long[Trained.Count];
         Slots = Config.Kind switch
         {
             OptimizerKind.Adam or OptimizerKind.AdamW => [FirstMoment, SecondMoment],
@@ -45,6 +46,9 @@ internal abstract class Optimizer : IDisposable
     /// <summary>The share of the learning rate that each has.</summary>
     protected double[] Shares { get; }
 
+    /// <summary>The steps that each parameter misses while it is frozen.</summary>
+    protected long[] Delays { get; }
+
     /// <summary>Gives each parameter a share of the learning rate; with 0 it stays as it is, and no gradient of it is worked out.</summary>
     public void SetShares(Func<string, double> shareOf)
     {
@@ -53,6 +57,13 @@ internal abstract class Optimizer : IDisposable
             Shares[i] = shareOf(Trained[i].Spec.Name);
             Trained[i].Tensor.requires_grad = Shares[i] > 0;
         }
+    }
+
+    /// <summary>Sets how many steps each parameter misses while it is frozen. Adam's bias correction counts only the steps after those.</summary>
+    public void SetDelays(Func<string, long> delayOf)
+    {
+        for (var i = 0; i < Delays.Length; i++)
+            Delays[i] = Math.Max(0, delayOf(Trained[i].Spec.Name));
     }
 
     /// <summary>Makes the fastest one for a device.</summary>

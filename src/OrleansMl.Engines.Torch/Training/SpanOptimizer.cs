@@ -47,7 +47,7 @@ internal sealed class SpanOptimizer : Optimizer
     public void Step(ReadOnlySpan<FloatBuffer> gradients, double rate, long number)
     {
         Clip(gradients);
-        var (share, own) = (1.0, rate);
+        var (share, own, delay) = (1.0, rate, 0L);
         var (penalty, shrink) = Decay(rate);
         var adam = AdamStep.At(Config, rate, number);
         for (var i = 0; i < gradients.Length; i++)
@@ -55,11 +55,11 @@ internal sealed class SpanOptimizer : Optimizer
             var gradient = gradients[i];
             if (gradient.IsEmpty)
                 continue;
-            if (Shares[i] != share)
+            if (Shares[i] != share || Delays[i] != delay)
             {
-                (share, own) = (Shares[i], rate * Shares[i]);
+                (share, own, delay) = (Shares[i], rate * Shares[i], Delays[i]);
                 (penalty, shrink) = Decay(own);
-                adam = AdamStep.At(Config, own, number);
+                adam = AdamStep.At(Config, own, Math.Max(1, number - delay));
             }
             var weights = _weights[i].Span;
             switch (Config.Kind)

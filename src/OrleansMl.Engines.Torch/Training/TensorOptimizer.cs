@@ -31,18 +31,18 @@ internal sealed class TensorOptimizer : Optimizer
         using var noGradient = torch.no_grad();
         var gradients = Trained.Select(parameter => parameter.Tensor.grad).ToArray();
         Clip([.. gradients.OfType<torch.Tensor>()]);
-        var (share, own) = (1.0, rate);
+        var (share, own, delay) = (1.0, rate, 0L);
         var (penalty, shrink) = Decay(rate);
         var adam = AdamStep.At(Config, rate, number);
         for (var i = 0; i < gradients.Length; i++)
         {
             if (gradients[i] is not { } gradient)
                 continue;
-            if (Shares[i] != share)
+            if (Shares[i] != share || Delays[i] != delay)
             {
-                (share, own) = (Shares[i], rate * Shares[i]);
+                (share, own, delay) = (Shares[i], rate * Shares[i], Delays[i]);
                 (penalty, shrink) = Decay(own);
-                adam = AdamStep.At(Config, own, number);
+                adam = AdamStep.At(Config, own, Math.Max(1, number - delay));
             }
             var weights = Trained[i].Tensor;
             if (shrink != 1)

@@ -44,6 +44,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly LeadingRounds? _rounds;
     private readonly string _folder;
     private readonly bool _hasDropout;
+    private readonly long _restoredSteps;
     private int _orderedEpoch;
     private long _step;
     private long _firstStep;
@@ -83,7 +84,7 @@ internal sealed class Trainer : TrainingAttempt
         _hasDropout = plan.Model.HasDropout();
         var present = _continuation?.Since is null
             ? null
-            : PresentClasses.Of(plan.Model, tables.Train);
+            : tables.ClassesOfAllSlots ?? PresentClasses.Of(plan.Model, tables.Train);
         _loss = present is null ? Loss : new HeadLoss(plan.Model.Heads, Device, present);
         if (
             _continuation is { Consolidation: > 0 and var strength }
@@ -104,7 +105,7 @@ internal sealed class Trainer : TrainingAttempt
                 _folder
             );
         if (Config.Optimizer.Keep && _continuation is not null)
-            _firstStep = -SavedOptimizerState.Read(
+            _restoredSteps = SavedOptimizerState.Read(
                 _optimizer,
                 Network.Parameters,
                 _continuation,
@@ -215,7 +216,7 @@ internal sealed class Trainer : TrainingAttempt
             Tables,
             Batcher,
             Config.Optimizer.Keep
-                ? SavedOptimizerState.Write(_optimizer, Network.Parameters, _step - _firstStep)
+                ? SavedOptimizerState.Write(_optimizer, Network.Parameters, OptimizerStep - 1)
                 : null
         );
 
@@ -270,8 +271,8 @@ internal sealed class Trainer : TrainingAttempt
         _meter.Add(_step, loss, network.Outputs, batch);
     }
 
-    /// <summary>The next step as the optimizer counts it. A slot that joined later starts with moments of 0, whatever the others' step.</summary>
-    private long OptimizerStep => _step - _firstStep + 1;
+    /// <summary>The next step as the optimizer counts it. A slot that joined later counts only its own steps and the restored ones.</summary>
+    private long OptimizerStep => _restoredSteps + _step - _firstStep + 1;
 
     private double RateAt(long step) =>
         LearningRateSchedule.At(Config.Schedule, Config.Optimizer.LearningRate, step, _length);
@@ -348,8 +349,17 @@ internal sealed class Trainer : TrainingAttempt
                 _order[i] = _rows[_order[i]];
         }
         _orderedEpoch = epoch;
-        if (_continuation is not null)
-            _optimizer.SetShares(name => _continuation.Rates.Of(name, epoch));
+        if (_continuation is null)
+            return;
+
+        var rates = _continuation.Rates;
+        _optimizer.SetShares(name => rates.Of(name, epoch));
+
+        // Restored moments are not zero, so a frozen parameter continues from them.
+        if (_restoredSteps == 0)
+            _optimizer.SetDelays(name =>
+                (rates.FrozenEpochs(name) * _length.StepsPerEpoch) - _firstStep
+            );
     }
 
     private ReadOnlySpan<int> NextRows()

@@ -107,6 +107,59 @@ public sealed class ContinuedTrainingTests : IDisposable
     }
 
     [Fact]
+    public void The_first_Adam_step_after_unfreezing_moves_weights_by_the_learning_rate()
+    {
+        var start = Train(People(300), First);
+
+        // One step per epoch, so that the trunk takes exactly one step.
+        var outcome = _bench.Train(
+            People(300, 100),
+            """
+            model: people
+            dataset: memory
+            start_from: { model: before@1, take: trunk, unfreeze_after: 20, rates: { trunk: 0 } }
+            input_features: [{ name: age, type: number }, { name: city, type: category }]
+            output_features: [{ name: group, type: category }]
+            trainer: { epochs: 21, batch_size: 280, optimizer: { type: adam, learning_rate: 0.001 } }
+            """,
+            _observer,
+            start: start.Start
+        );
+
+        var rate = _observer.Points.Last(point => point.Series == "step").Values["learning_rate"];
+        var moves = Biases(start.Start.WeightsPath)
+            .Zip(Biases(outcome.WeightsPath), (a, b) => Math.Abs(a - b));
+        Assert.Equal(1, moves.Max() / rate, 0.02);
+
+        static float[] Biases(string path) =>
+            SafetensorsFile.Read(path).Get("combiner.0.bias").AsSingles().ToArray();
+    }
+
+    [Fact]
+    public void The_class_weighted_loss_does_not_depend_on_the_evaluation_batches()
+    {
+        // Two-row batches often hold only children, whose weight is 0.
+        var config = First
+            .Replace(
+                "group, type: category",
+                "group, type: category, loss: { class_weights: { child: 0, elder: 9 } }",
+                StringComparison.Ordinal
+            )
+            .Replace(
+                "epochs: 30, batch_size: 20",
+                "max_steps: 60, batch_size: 2, evaluation_batch_size: ROWS",
+                StringComparison.Ordinal
+            );
+
+        Assert.Equal(TestLoss("1000"), TestLoss("2"), 1e-5);
+
+        double TestLoss(string rows) =>
+            Train(People(300, 100), config.Replace("ROWS", rows, StringComparison.Ordinal))
+                .Outcome.Evaluations.Single(e => e.Split == "test")
+                .Metrics["loss"];
+    }
+
+    [Fact]
     public void Frozen_parts_stay_as_they_are_until_they_thaw()
     {
         var start = Train(People(300), First);

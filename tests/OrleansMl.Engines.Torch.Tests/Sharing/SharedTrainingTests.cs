@@ -35,6 +35,74 @@ public sealed class SharedTrainingTests : IDisposable
         Assert.Equal([160L, 60L, 60L], first.Evaluations.Select(e => e.Examples));
     }
 
+    [Fact]
+    public void Warm_up_steps_count_the_steps_of_all_slots()
+    {
+        var dataset = Examples.Corners(480, 60, 60);
+        var config = Config.Replace(
+            "epochs: 6",
+            "max_steps: 30, log_every_steps: 1, schedule: { warmup_steps: 15 }",
+            StringComparison.Ordinal
+        );
+        using var observer = new RecordingObserver();
+
+        new TorchTrainingEngine(dataset, TimeProvider.System).Train(
+            _bench.Job(dataset, config) with
+            {
+                Part = new TrainingPart(0, 3),
+            },
+            observer,
+            new Others(changes => changes)
+        );
+
+        var rates = observer
+            .Points.Where(point => point.Series == "step")
+            .Select(point => point.Values["learning_rate"]);
+        Assert.Equal(
+            [0.001, 0.002, 0.003, 0.004, 0.005],
+            rates.Take(5).Select(rate => Math.Round(rate, 6))
+        );
+    }
+
+    [Fact]
+    public void A_slot_learns_from_new_rows_even_if_its_own_are_all_of_one_class()
+    {
+        const string First = """
+            model: pairs
+            dataset: memory
+            input_features: [{ name: x, type: number }]
+            combiner: { hidden: [4] }
+            output_features: [{ name: label, type: category }]
+            trainer: { max_steps: 2, batch_size: 4, log_every_steps: 1, optimizer: { type: adam } }
+            """;
+        using var observer = new RecordingObserver();
+        var start = TrainingBench.StartOf(_bench.Train(Rows(100), First, observer), Rows(100));
+        observer.Points.Clear();
+
+        var grown = Rows(100, 100);
+        var config =
+            First + "\nstart_from: before@1\nrows: new\nreplay: 0\nworkers: { count: 3, steps: 1 }";
+        var outcome = new TorchTrainingEngine(grown, TimeProvider.System).Train(
+            _bench.Job(grown, config, start: start) with
+            {
+                Part = new TrainingPart(0, 3),
+            },
+            observer,
+            new Others(changes => [])
+        );
+
+        var ownRows = outcome.Evaluations.Single(e => e.Split == "train").ConfusionMatrix;
+        Assert.Single(ownRows, row => row.Sum() > 0);
+        Assert.True(observer.Points.First(point => point.Series == "step").Values["loss"] > 0.1);
+
+        // Seven of ten rows are training rows, and their classes take turns as the slots do.
+        static MemoryDataset Rows(params int[] versions) =>
+            MemoryDataset
+                .OfVersions(versions)
+                .Number("x", row => row % 7)
+                .Text("label", row => $"class {((row / 10 * 7) + (row % 10)) % 3}");
+    }
+
     private (TrainingOutcome Outcome, int Sums) Lead(
         MemoryDataset dataset,
         Func<IReadOnlyList<string>, IReadOnlyList<string>> order

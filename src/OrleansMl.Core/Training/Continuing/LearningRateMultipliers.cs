@@ -22,6 +22,9 @@ public sealed class LearningRateMultipliers(StartConfig config)
         return part.Key is null || (part.Value == 0 && epoch > config.ThawAfter) ? 1 : part.Value;
     }
 
+    /// <summary>Returns how many epochs a parameter stays frozen before it is trained; 0 if it is never unfrozen.</summary>
+    public int FrozenEpochs(string parameter) => Of(parameter, 1) == 0 ? config.ThawAfter ?? 0 : 0;
+
     /// <summary>Whether a part, as a configuration names it, has a parameter.</summary>
     public static bool Covers(string part, string parameter)
     {

@@ -12,8 +12,7 @@ public sealed class ModelMetrics
     private readonly IReadOnlyList<HeadPlan> _heads;
     private readonly IReadOnlyList<OutputBaseline> _baselines;
     private readonly object[] _metrics;
-    private double _loss;
-    private long _lossRows;
+    private readonly SortedDictionary<int, (double Sum, double Weight)> _losses = [];
 
     /// <summary>Makes an empty one for a model's heads.</summary>
     /// <param name="heads">One or more.</param>
@@ -88,19 +87,24 @@ public sealed class ModelMetrics
     internal ClassMetrics Classes(int head) => (ClassMetrics)_metrics[head];
 
     /// <summary>Adds the mean loss of some rows.</summary>
-    public void AddLoss(double meanLoss, long rows)
+    /// <param name="meanLoss">The weighted mean over the rows.</param>
+    /// <param name="weight">The number of rows, or the sum of their class weights.</param>
+    /// <param name="head">Each head's loss is averaged separately, and the averages are added up.</param>
+    public void AddLoss(double meanLoss, double weight, int head = 0)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(rows);
-        _loss += meanLoss * rows;
-        _lossRows += rows;
+        ArgumentOutOfRangeException.ThrowIfNegative(weight);
+        var total = _losses.GetValueOrDefault(head);
+        _losses[head] = (total.Sum + (meanLoss * weight), total.Weight + weight);
     }
 
     /// <summary>Every metric by its full name, the loss included if any was added.</summary>
     public IReadOnlyDictionary<string, double> Compute()
     {
         var all = new Dictionary<string, double>();
-        if (_lossRows > 0)
-            all[MetricNames.Loss] = _loss / _lossRows;
+        if (_losses.Count > 0)
+            all[MetricNames.Loss] = _losses.Values.Sum(loss =>
+                loss.Weight > 0 ? loss.Sum / loss.Weight : 0
+            );
         return Named(
             all,
             i => _metrics[i] is OutputMetrics output ? output.Compute() : Match(i).Compute(),
