@@ -162,8 +162,11 @@ internal sealed class HeadLoss : IDisposable
     }
 
     /// <summary>A batch whose classes all have the weight 0 has no loss, instead of 0 divided by 0.</summary>
-    private static torch.Tensor WeightedMean(torch.Tensor sum, torch.Tensor weight) =>
-        sum.mul(weight.sign()) / weight.clamp_min(1e-30);
+    private static torch.Tensor WeightedMean(torch.Tensor sum, torch.Tensor weight)
+    {
+        var hasWeight = weight.sign();
+        return sum * hasWeight / (weight + (weight.ones_like() - hasWeight));
+    }
 
     private static torch.Tensor SoftBinary(
         HeadPlan head,
