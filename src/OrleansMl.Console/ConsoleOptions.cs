@@ -3,13 +3,15 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Console;
 
-/// <summary>The web console at <c>/console</c>; section <c>Console</c>.</summary>
+/// <summary>
+/// Whether the web console is served at <c>/console</c>, how users sign in to it, and how much its pages show and how often they refresh.
+/// </summary>
 public sealed class ConsoleOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Console";
 
-    /// <summary>Whether a silo with the role <c>gateway</c> serves the console. If false, none of its routes exists.</summary>
+    /// <summary>Whether a silo with the role <c>gateway</c> serves the console. If false, none of the console's routes exist.</summary>
     /// <value>The default is true.</value>
     public bool Enabled { get; set; } = true;
 
@@ -27,7 +29,8 @@ public sealed class ConsoleOptions
     public double RefreshSeconds { get; set; } = 2;
 
     /// <summary>
-    /// Maximum live pages in this process; each holds a connection and reads data. Further pages show a static snapshot with a notice.
+    /// Maximum open pages that this silo updates live; each holds a connection and reads data. Further pages show a static snapshot with a
+    /// notice.
     /// </summary>
     /// <value>The default is 200; 0 to 10,000.</value>
     [Range(0, 10_000)]

@@ -4,17 +4,20 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Data;
 
-/// <summary>Import limits and shard layout.</summary>
+/// <summary>Limits on dataset imports, and the size of the shards (Parquet files) in which imported rows are stored.</summary>
 public sealed class DataOptions : ICheckedOptions
 {
     /// <summary>
-    /// Maximum rows per shard. Smaller shards let readers skip more and versions share more; larger ones need fewer files. Default
-    /// 65,536.
+    /// Maximum rows per shard. With smaller shards, readers can skip more data and dataset versions can share more shards; larger shards
+    /// mean fewer files. Default 65,536.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxRowsPerShard { get; set; } = 65_536;
 
-    /// <summary>Uncompressed bytes after which a shard is closed. Bounds the temporary disk space of an import. Default 64 MiB.</summary>
+    /// <summary>
+    /// Uncompressed size in bytes at which an import finishes a shard and starts the next. This limits the temporary disk space of an
+    /// import. Default 64 MiB.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxBytesPerShard { get; set; } = 64L << 20;
 
@@ -26,7 +29,9 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public long MaxBytesPerBatch { get; set; } = 8L << 20;
 
-    /// <summary>Maximum closed shards waiting for the artifact store before reading pauses. Default 2.</summary>
+    /// <summary>
+    /// Maximum finished shards waiting to be written to the artifact store. At the limit, the import pauses reading. Default 2.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxShardsInFlight { get; set; } = 2;
 
@@ -34,7 +39,9 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxFiles { get; set; } = 10_000;
 
-    /// <summary>Maximum columns per dataset; the manifest holds statistics for each. Default 2,000.</summary>
+    /// <summary>
+    /// Maximum columns per dataset; a dataset version's metadata (its manifest) holds statistics for each column. Default 2,000.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxColumns { get; set; } = 2_000;
 
@@ -46,7 +53,10 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxTextLength { get; set; } = 65_536;
 
-    /// <summary>Maximum characters per CSV record across all fields; also bounds an unclosed quote. Default 4 Mi.</summary>
+    /// <summary>
+    /// Maximum characters per CSV record across all fields, which also limits how far an unclosed quote is read. The same number limits the
+    /// bytes of a JSON object and of a string in an Excel workbook. Default 4,194,304.
+    /// </summary>
     [Range(1024, double.PositiveInfinity)]
     public int MaxRecordLength { get; set; } = 4 << 20;
 
@@ -58,12 +68,12 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public long MaxWorkbookTexts { get; set; } = 512L << 20;
 
-    /// <summary>CSV rows used to infer column types. Default 10,000.</summary>
+    /// <summary>Number of CSV rows that are read to infer column types. Default 10,000.</summary>
     [Range(1, double.PositiveInfinity)]
     public int InferenceRows { get; set; } = 10_000;
 
     /// <summary>
-    /// CSV fields that denote a missing value, compared exactly after trimming. Default (null): the empty field, <c>NA</c>, <c>?</c> and
+    /// CSV fields that denote a missing value, compared exactly after trimming. Default: the empty field, <c>NA</c>, <c>?</c> and
     /// <c>null</c>.
     /// </summary>
     public IReadOnlyList<string>? MissingValues { get; set; }
@@ -72,17 +82,23 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValues { get; set; } = 10_000;
 
-    /// <summary>Maximum counted values across all columns and splits. Bounds the manifest, which is sent in grain messages. Default 60,000.</summary>
+    /// <summary>
+    /// Maximum distinct values that statistics keep across all columns and splits. This limits the size of a dataset version's manifest,
+    /// which is sent between silos. Default 60,000.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValuesInAll { get; set; } = 60_000;
 
     /// <summary>
-    /// Maximum bytes of memory for counting distinct values during an import; beyond it, columns are marked truncated. Default 64 MiB.
+    /// Maximum bytes of memory for counting distinct values during an import. Beyond the limit, the value counts of columns are marked as
+    /// truncated. Default 64 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MaxBytesOfDistinctValues { get; set; } = 64L << 20;
 
-    /// <summary>Directory in which shards are staged for the artifact store; null: the system's temporary directory.</summary>
+    /// <summary>
+    /// Directory in which shards are written before they go to the artifact store. Default: the system's temporary directory.
+    /// </summary>
     public string? TemporaryDirectory { get; set; }
 
     internal StatisticsLimits StatisticsLimits =>

@@ -5,7 +5,10 @@ using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway;
 
-/// <summary>Limits and paths of the gateway; section <c>Gateway</c>. Every body, list and queue that a caller can fill is limited here.</summary>
+/// <summary>
+/// Limits and folders of the HTTP and gRPC API, which silos with the role <c>gateway</c> serve. Every request body, list and queue that a
+/// caller can fill has a limit here.
+/// </summary>
 public sealed class GatewayOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
@@ -13,7 +16,7 @@ public sealed class GatewayOptions : ICheckedOptions
 
     /// <summary>
     /// Maximum bytes per dataset upload, across all files. Uploads are spooled to disk, so the limit protects the disk, not memory. A
-    /// smaller value prevents one caller from filling it.
+    /// smaller value prevents one caller from filling the disk.
     /// </summary>
     /// <value>The default is 16 GiB.</value>
     [Range(1, double.PositiveInfinity)]
@@ -41,7 +44,7 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, 0x7FFFFFC7)]
     public long MaxBodyBytes { get; set; } = 4L << 20;
 
-    /// <summary>Maximum bytes of the code of a script or notebook, unpacked. An upload is held in memory.</summary>
+    /// <summary>Maximum unpacked size in bytes of the code uploaded for a script or notebook. The upload is held in memory.</summary>
     /// <value>The default is 64 MiB.</value>
     [Range(1, 1 << 30)]
     public int MaxCodeBytes { get; set; } = 64 << 20;
@@ -72,37 +75,40 @@ public sealed class GatewayOptions : ICheckedOptions
     public int MaxQueuedExports { get; set; } = 64;
 
     /// <summary>
-    /// Maximum concurrent event streams in this process; each holds a connection and a watch on a grain. Further ones are rejected with
-    /// 429.
+    /// Maximum concurrent event streams in this process; each holds a connection and a subscription to updates in the cluster. Further ones
+    /// are rejected with 429.
     /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxEventStreams { get; set; } = 1000;
 
     /// <summary>
-    /// Directory for spooled uploads. The gateway uses its own folder in it, cleaned at startup. A silo's default is in its data folder.
+    /// The directory in which uploads are stored temporarily. The gateway uses its own subfolder, which it cleans at startup. The default
+    /// is in the silo's data folder.
     /// </summary>
     /// <value>The default, outside a silo, is empty: the system's temporary folder.</value>
     public string SpoolDirectory { get; set; } = "";
 
     /// <summary>
-    /// Bytes to keep free on the spool disk, for artifacts and databases on the same disk. An upload that would leave less is rejected.
+    /// Bytes to keep free on the disk of <c>Gateway:SpoolDirectory</c>, for any artifacts and databases on that disk. An upload that would
+    /// leave less is rejected.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(0, double.PositiveInfinity)]
     public long MinFreeBytes { get; set; } = 1L << 30;
 
     /// <summary>
-    /// Local folders that <c>import-path</c> may read; none: the route is disabled. Anyone who may call the API can read everything under
-    /// them.
+    /// Folders on the silo's machine from which the <c>import-path</c> route may import files. If the list is empty, the route is disabled.
+    /// Anyone who may call the API can read everything in these folders.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> ImportRoots { get; set; } = [];
 
     /// <summary>
-    /// Origins of web pages that may request predictions from a browser (CORS): <c>https://app.example.org</c>, without a path; <c>*</c>:
-    /// any. Browsers block other origins from reading responses. Applies only to the Open Inference Protocol, <c>predict</c> and
-    /// <c>feedback</c>, not to the rest of the API or the console. Cookies are never accepted: a page sends a key or token in a header.
+    /// Origins of web pages that may request predictions from a browser (CORS), such as <c>https://app.example.org</c>, without a path.
+    /// <c>*</c> allows any origin. Browsers block other origins from reading responses. Applies only to the Open Inference Protocol,
+    /// <c>predict</c> and <c>feedback</c>, not to the rest of the API or the console. Cookies are never accepted: a page sends a key or
+    /// token in a header.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
@@ -116,38 +122,39 @@ public sealed class GatewayOptions : ICheckedOptions
     public double HeartbeatSeconds { get; set; } = 15;
 
     /// <summary>
-    /// The server name in the protocol's server metadata, which identifies the protocol dialect. NVIDIA's examples only run with
-    /// <c>triton</c>.
+    /// The server name that the Open Inference Protocol's server metadata reports. Clients use the name to identify the protocol dialect;
+    /// NVIDIA's examples only run with <c>triton</c>.
     /// </summary>
     /// <value>The default is <c>triton</c>.</value>
     public string ServerName { get; set; } = "triton";
 
     /// <summary>
-    /// Maximum in-flight requests per gRPC stream. The next request is read when a response is sent, which applies backpressure to a
-    /// sender faster than the model.
+    /// Maximum in-flight requests per gRPC stream. At the limit, the next request is read only after a response is sent, which slows down a
+    /// client that sends faster than the model responds.
     /// </summary>
     /// <value>The default is 32.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxStreamInFlight { get; set; } = 32;
 
     /// <summary>
-    /// Maximum versions in the protocol's repository index, which is not paginated. A request for a larger index is rejected with 400.
+    /// Maximum model versions in the Open Inference Protocol's repository index, which is not paginated. A request for a larger index is
+    /// rejected with 400.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxRepositoryIndex { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum concurrent requests in this process, including event streams and gRPC streams. Further requests, except probes, are
-    /// rejected with 503 before their body is read. Requests with low-priority keys are rejected from 80% of the limit.
+    /// Maximum concurrent requests in this process, including event streams and gRPC streams. Further requests, except health probes, are
+    /// rejected with 503 before their body is read. Requests with low-priority keys are rejected once 80% of the limit is reached.
     /// </summary>
     /// <value>The default is 10,000: beyond it, answers come too late to be of use.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentRequests { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum bytes of HTTP bodies that this process holds in memory at once. A request that would exceed it is rejected with 503,
-    /// before its body is read if it declares its length. Uploads to disk and gRPC messages do not count.
+    /// Maximum bytes of HTTP bodies that this process holds in memory at once. A request that would exceed the limit is rejected with 503;
+    /// if the request declares its length, this happens before its body is read. Uploads to disk and gRPC messages do not count.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     public long MaxBytesInFlight { get; set; } = 1L << 30;
@@ -163,8 +170,8 @@ public sealed class GatewayOptions : ICheckedOptions
     public int RetryAfterUnavailableSeconds { get; set; } = 5;
 
     /// <summary>
-    /// The path prefix under which a proxy serves this gateway, such as <c>/team/ml</c>. Links, redirects and cookies use it, whether or
-    /// not the proxy strips it from requests. Not needed if the proxy sends <c>X-Forwarded-Prefix</c>.
+    /// The path prefix under which a proxy serves this gateway, such as <c>/team/ml</c>. Links, redirects and cookies include the prefix,
+    /// whether or not the proxy strips it from requests. Not needed if the proxy sends <c>X-Forwarded-Prefix</c>.
     /// </summary>
     /// <value>The default is empty: the proxy's header, else the root.</value>
     public string PathBase { get; set; } = "";

@@ -5,7 +5,10 @@ using OrleansMl.Storage.Tracking;
 
 namespace OrleansMl.Storage;
 
-/// <summary>The section <c>Storage</c> of a silo's configuration.</summary>
+/// <summary>
+/// The database and the artifact store, which holds files such as dataset shards, checkpoints and models. This section also limits what
+/// federated learning and experiment tracking store.
+/// </summary>
 public sealed class StorageOptions
 {
     /// <summary>The database.</summary>

@@ -4,8 +4,8 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Bridges.Events;
 
 /// <summary>
-/// Bridges between topics and NATS JetStream; section <c>Bridges:Nats</c>. All silos need the same values; each partition of a bridge
-/// is processed by one silo at a time.
+/// The connection to NATS JetStream, and the bridges that copy events between its streams and the cluster's topics. Use the same values on
+/// all silos; each partition of a bridge is processed by one silo at a time.
 /// </summary>
 public sealed class NatsOptions : ICheckedOptions
 {
@@ -16,21 +16,24 @@ public sealed class NatsOptions : ICheckedOptions
     /// <value>The default is empty: no bridges.</value>
     public string Url { get; set; } = "";
 
-    /// <summary>The NATS credentials file; empty: none.</summary>
+    /// <summary>The NATS credentials file. Leave empty if the server needs none.</summary>
     public string CredentialsFile { get; set; } = "";
 
-    /// <summary>The user name; empty: none.</summary>
+    /// <summary>The NATS user name. Leave empty if the server needs none.</summary>
     public string Username { get; set; } = "";
 
     /// <summary>The user's password.</summary>
     public string Password { get; set; } = "";
 
     /// <summary>
-    /// Bridges from streams to topics. Maps a bridge name to <c>STREAM TOPIC</c>, or to <c>STREAM SUBJECT TOPIC</c> to filter by subject.
+    /// Bridges from JetStream streams to the cluster's topics. Maps a bridge name to <c>STREAM TOPIC</c>, or to <c>STREAM SUBJECT TOPIC</c>
+    /// to filter by subject.
     /// </summary>
     public IDictionary<string, string> Incoming { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>Bridges from topics to subjects that a stream captures. Maps a bridge name to <c>TOPIC SUBJECT</c>.</summary>
+    /// <summary>
+    /// Bridges from the cluster's topics to NATS subjects that a JetStream stream captures. Maps a bridge name to <c>TOPIC SUBJECT</c>.
+    /// </summary>
     public IDictionary<string, string> Outgoing { get; set; } = new Dictionary<string, string>();
 
     /// <summary>Messages or events per commit, 1 to 1,000.</summary>
@@ -38,7 +41,10 @@ public sealed class NatsOptions : ICheckedOptions
     [Range(1, 1_000)]
     public int BatchSize { get; set; } = 100;
 
-    /// <summary>Seconds until JetStream redelivers an unacknowledged message, 1 to 3,600. A killed silo's messages are delayed this long.</summary>
+    /// <summary>
+    /// Seconds until JetStream redelivers an unacknowledged message, 1 to 3,600. If a silo is killed, the messages it was processing are
+    /// delayed this long.
+    /// </summary>
     /// <value>The default is 10.</value>
     [Range(1, 3_600)]
     public double AckWaitSeconds { get; set; } = 10;

@@ -4,12 +4,12 @@ namespace OrleansMl.Console.Trust;
 public sealed class SignInOptions
 {
     /// <summary>
-    /// The name of an issuer in <c>Security:Jwt:Issuers</c> that has an <c>Authority</c>. Its claims and role mapping are applied to the
-    /// ID token. Default: none, users sign in only with API keys.
+    /// The name of an issuer in <c>Security:Jwt:Issuers</c> that has an <c>Authority</c>. That issuer's claim settings and role mapping are
+    /// applied to the ID token. By default, users sign in only with API keys.
     /// </summary>
     public string? Issuer { get; set; }
 
-    /// <summary>The console's client ID at the provider. Required with <see cref="Issuer"/>.</summary>
+    /// <summary>The console's client ID at the identity provider. Required if <c>Console:SignIn:Issuer</c> is set.</summary>
     public string? ClientId { get; set; }
 
     /// <summary>The client secret, which is sent in the body of the token request. Default: none, for a public client.</summary>

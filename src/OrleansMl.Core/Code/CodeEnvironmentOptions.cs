@@ -4,8 +4,8 @@ namespace OrleansMl.Core.Code;
 public sealed class CodeEnvironmentOptions
 {
     /// <summary>
-    /// The Python interpreter, or the folder of a virtual or conda environment. With an image, the interpreter's command inside it.
-    /// Default: <c>python3</c> on the <c>PATH</c>.
+    /// The Python interpreter, or the folder of a virtual or conda environment. If <c>Image</c> is set, give the interpreter's command
+    /// inside the container. Default: <c>python3</c> on the <c>PATH</c>.
     /// </summary>
     public string? Python { get; set; }
 
@@ -15,7 +15,7 @@ public sealed class CodeEnvironmentOptions
     /// <summary>The container image; required with Podman and Docker. Default: none.</summary>
     public string? Image { get; set; }
 
-    /// <summary>The launcher of this environment. Default: <c>Code:Launcher</c>.</summary>
+    /// <summary>How code in this environment is isolated. Default: <c>Code:Launcher</c>.</summary>
     public CodeLauncher? Launcher { get; set; }
 
     /// <summary>Absolute paths that a sandbox or container may also read. Default: none.</summary>

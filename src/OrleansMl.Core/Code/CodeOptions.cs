@@ -2,13 +2,18 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Code;
 
-/// <summary>How this silo runs users' scripts and notebooks. Section <c>Code</c>.</summary>
+/// <summary>
+/// Whether this silo runs users' scripts and notebooks, how it isolates them, and which environments and resources they may use.
+/// </summary>
 public sealed class CodeOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Code";
 
-    /// <summary>Whether this silo runs scripts and notebooks. Default: only if it listens on loopback and has no security configured.</summary>
+    /// <summary>
+    /// Whether this silo runs scripts and notebooks. By default, it does so only on Linux, and only if it listens on loopback and has no
+    /// security configured.
+    /// </summary>
     public bool? Enabled { get; set; }
 
     /// <summary>How the code is isolated: <c>None</c>, <c>Bubblewrap</c>, <c>Podman</c> or <c>Docker</c>. Default <c>None</c>.</summary>
@@ -41,7 +46,10 @@ public sealed class CodeOptions
     [Range(1, 10_000)]
     public int MaxFiles { get; set; } = 2_000;
 
-    /// <summary>The amount of an attempt's standard output and error that is kept. Of the rest, only the end is kept. Default 16 MiB.</summary>
+    /// <summary>
+    /// Maximum bytes of an attempt's standard output and error that are kept in full. Of any further output, only the end is kept. Default
+    /// 16 MiB.
+    /// </summary>
     [Range(1_024, 1 << 30)]
     public int MaxLogBytes { get; set; } = 16 << 20;
 }

@@ -3,83 +3,95 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Limits;
 
-/// <summary>Distribution of rate limits across silos, usage accounting and default limits. Section <c>Limits</c>.</summary>
+/// <summary>
+/// Default rate limits and quotas for callers, and how silos enforce limits together. Each limit is divided among the silos, and every silo
+/// renews its share periodically.
+/// </summary>
 public sealed class LimitOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Limits";
 
-    /// <summary>Seconds between a silo's renewals of its share of an active limit; determines how fast shares follow the load. 0.1 to 60.</summary>
+    /// <summary>
+    /// Seconds between a silo's renewals of its share of each limit in use. A smaller value adapts the shares to the load faster. 0.1 to
+    /// 60.
+    /// </summary>
     /// <value>The default is 1.</value>
     [Range(0.1, 60)]
     public double RenewSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds for which a silo may use its share without renewal, and may keep an idle share. After this time, a silo that cannot renew
-    /// rejects the key with 503, and a lost silo's share is released. 1 to 300, at least three times <see cref="RenewSeconds"/>.
+    /// Seconds for which a silo may use its share of a limit without renewing it, or keep a share that it does not use. After this time, a
+    /// silo that cannot renew rejects the caller's requests with 503, and a failed silo's share is released. 1 to 300, and at least three
+    /// times <c>Limits:RenewSeconds</c>.
     /// </summary>
     /// <value>The default is 10: longer than a failover.</value>
     [Range(1, 300)]
     public double LeaseSeconds { get; set; } = 10;
 
-    /// <summary>Seconds between writes of the usage counters; a lost silo loses at most this interval's counts. 1 to 600.</summary>
+    /// <summary>Seconds between writes of the usage counters; a silo that fails loses at most this interval's counts. 1 to 600.</summary>
     /// <value>The default is 10.</value>
     [Range(1, 600)]
     public double FlushSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds that a request waits for its silo's first share, or for the next quota allocation, before it fails with 503. 0.1 to 25.
+    /// Seconds that a request waits for its silo to obtain a first share of the caller's limit, or more of the caller's quota. After this
+    /// time, the request fails with 503. 0.1 to 25.
     /// </summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 25)]
     public double WaitSeconds { get; set; } = 3;
 
-    /// <summary>Requests per second for each API key without its own limits and each JWT caller; 0: no limit.</summary>
+    /// <summary>Requests per second for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public double DefaultRequestsPerSecond { get; set; }
 
-    /// <summary>Rows per second for each API key without its own limits and each JWT caller; 0: no limit.</summary>
+    /// <summary>Rows per second for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public double DefaultRowsPerSecond { get; set; }
 
-    /// <summary>Request body bytes per second for each API key without its own limits and each JWT caller; 0: no limit.</summary>
+    /// <summary>Request body bytes per second for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public double DefaultBytesPerSecond { get; set; }
 
-    /// <summary>Concurrent requests for each API key without its own limits and each JWT caller; 0: no limit.</summary>
+    /// <summary>Concurrent requests for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public int DefaultConcurrentRequests { get; set; }
 
-    /// <summary>Requests per day for each API key without its own limits and each JWT caller; 0: no limit.</summary>
+    /// <summary>Requests per day for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerDay { get; set; }
 
-    /// <summary>Requests per month for each API key without its own limits and each JWT caller; 0: no limit.</summary>
+    /// <summary>Requests per month for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerMonth { get; set; }
 
     /// <summary>
-    /// Requests per second per address without a valid key, on each silo, with a burst of ten seconds' worth. Protects against key
-    /// guessing and log flooding. 0: no limit.
+    /// Requests per second that one IP address may send to each silo without a valid key, with a burst of ten seconds' worth. Protects
+    /// against key guessing and log flooding. 0 means no limit.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(0, 1e6)]
     public double AnonymousRequestsPerSecond { get; set; } = 20;
 
     /// <summary>
-    /// Whether <see cref="AnonymousRequestsPerSecond"/> also applies to loopback callers. Enable it behind a proxy on the same machine.
+    /// Whether <c>Limits:AnonymousRequestsPerSecond</c> and the per-device and per-network rate limits of federated learning also apply to
+    /// loopback callers. Enable this option behind a proxy on the same machine.
     /// </summary>
     /// <value>The default is false.</value>
     public bool LimitLoopback { get; set; }
 
-    /// <summary>Maximum addresses tracked, 100 to 1,000,000; further addresses share one limit.</summary>
+    /// <summary>
+    /// Maximum IP addresses that a silo tracks for <c>Limits:AnonymousRequestsPerSecond</c>, 100 to 1,000,000; further addresses share one
+    /// limit.
+    /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]
     public int MaxAddresses { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum JWT callers to which a silo applies the <c>Default…</c> limits individually, about 500 bytes each until the silo stops.
-    /// Further callers share one limit per issuer. 100 to 1,000,000.
+    /// Maximum JWT callers to which a silo applies the <c>Default…</c> limits individually. Each takes about 500 bytes of memory until the
+    /// silo stops. Further callers share one limit per issuer. 100 to 1,000,000.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]

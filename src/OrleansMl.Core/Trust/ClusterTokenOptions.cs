@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Core.Trust;
 
 /// <summary>
-/// Tokens with which Orleans clients call grains, and their signing keys. All silos need the same values. Section
-/// <c>ClusterTokens</c>.
+/// Whether .NET clients that connect directly through Orleans (<c>Silo:GatewayPort</c>) need a token, how long tokens last and how their
+/// signing keys rotate. Use the same values on all silos.
 /// </summary>
 public sealed class ClusterTokenOptions
 {
@@ -12,13 +12,14 @@ public sealed class ClusterTokenOptions
     public const string Section = "ClusterTokens";
 
     /// <summary>
-    /// Whether grain calls are checked. Use <see cref="GrainCallCheck.Prove"/> to migrate to <see cref="GrainCallCheck.Check"/> without
-    /// an outage.
+    /// Whether calls through Orleans need a token. <c>Check</c> requires one, except for calls from other silos; <c>Off</c> does not.
+    /// <c>Auto</c> means <c>Check</c>, except on a loopback silo with no security configured. To go from <c>Off</c> to <c>Check</c> without
+    /// an outage, first restart all silos with <c>Prove</c>, which makes silos identify themselves but checks nothing.
     /// </summary>
     /// <value>The default is Auto.</value>
     public GrainCallCheck GrainCalls { get; set; } = GrainCallCheck.Auto;
 
-    /// <summary>Maximum and default token lifetime in seconds, which bounds the use of a stolen token. 30 to 3,600.</summary>
+    /// <summary>Maximum and default token lifetime in seconds, which limits how long a stolen token can be used. 30 to 3,600.</summary>
     /// <value>The default is 600.</value>
     [Range(30, 3_600)]
     public double LifetimeSeconds { get; set; } = 600;
@@ -29,16 +30,16 @@ public sealed class ClusterTokenOptions
     public double ClockSkewSeconds { get; set; } = 5;
 
     /// <summary>
-    /// Seconds between reloads of the keys from the database. A new key starts signing after three intervals, when every silo has it. 1
-    /// to 600.
+    /// Seconds between reloads of the signing keys from the database. A new key starts signing after three intervals, when every silo has
+    /// it. 1 to 600.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(1, 600)]
     public double RefreshSeconds { get; set; } = 20;
 
     /// <summary>
-    /// Days between automatic key rotations; the old key is accepted until its last token expires. 0: manual rotation only. At most
-    /// 3,650.
+    /// Days between automatic key rotations; the old key is accepted until its last token expires. With 0, keys are only rotated manually.
+    /// At most 3,650.
     /// </summary>
     /// <value>The default is 30.</value>
     [Range(0, 3_650)]

@@ -3,33 +3,36 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Trust;
 
-/// <summary>How silos keep their copy of the API keys. Section <c>KeyRing</c>.</summary>
+/// <summary>How quickly changes to API keys, such as revocations, reach every silo, and how many keys the cluster may have.</summary>
 public sealed class KeyRingOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "KeyRing";
 
     /// <summary>
-    /// Seconds between reloads of the keys. Changes are also pushed; this bounds the delay for a silo that missed a push. 0.1 to 600.
+    /// Seconds between a silo's reloads of the API keys. Changes are also pushed to silos, so this value only limits the delay for a silo
+    /// that missed a push. 0.1 to 600.
     /// </summary>
     /// <value>The default is 10.</value>
     [Range(0.1, 600)]
     public double RefreshSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which a silo that cannot read the keys uses its cached copy. It then rejects them with 503, so that revocation takes
-    /// effect everywhere. 1 to 3,600, more than <see cref="RefreshSeconds"/>.
+    /// Seconds for which a silo keeps using its cached API keys while it cannot reload them. After this time, requests with those keys get
+    /// 503, so that a revocation takes effect everywhere. 1 to 3,600, and more than <c>KeyRing:RefreshSeconds</c>.
     /// </summary>
     /// <value>The default is 60: longer than a failover.</value>
     [Range(1, 3_600)]
     public double StaleSeconds { get; set; } = 60;
 
-    /// <summary>Seconds that a change waits for silos to confirm it. 0.1 to 10.</summary>
+    /// <summary>Seconds that a request to change an API key waits for all silos to confirm the change. 0.1 to 10.</summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 10)]
     public double ConfirmSeconds { get; set; } = 3;
 
-    /// <summary>Maximum keys that are not revoked. Up to the same number of revoked keys is retained as a record. 1 to 10,000.</summary>
+    /// <summary>
+    /// Maximum API keys that are not revoked. Up to the same number of revoked keys is retained as a record. 1 to 10,000.
+    /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 10_000)]
     public int KeyLimit { get; set; } = 1000;

@@ -3,39 +3,44 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>How models are loaded into ONNX Runtime.</summary>
+/// <summary>The device, threads and memory settings with which ONNX Runtime runs models on this silo.</summary>
 public sealed class OnnxEngineOptions : ICheckedOptions
 {
-    /// <summary><c>cpu</c> or <c>cuda</c>; cuda needs the GPU build (<c>-p:Accelerator=cuda</c>). Default cpu.</summary>
+    /// <summary>
+    /// Where models run: <c>cpu</c> or <c>cuda</c>. <c>cuda</c> needs the GPU build (<c>-p:Accelerator=cuda</c>). Default <c>cpu</c>.
+    /// </summary>
     public string ExecutionProvider { get; set; } = "cpu";
 
-    /// <summary>The GPU index, with cuda. Default 0.</summary>
+    /// <summary>The index of the GPU to use when <c>Onnx:ExecutionProvider</c> is <c>cuda</c>. Default 0.</summary>
     [Range(0, 255)]
     public int DeviceId { get; set; }
 
     /// <summary>
-    /// Threads per operation, including the calling thread. A value above 1 starts threads for every loaded version, which compete with
-    /// each other and with the silo. Default 1: only the calling thread.
+    /// Threads that compute one operation of a model, including the calling thread. With a value above 1, every loaded model version starts
+    /// its own threads, which compete with each other and with the silo. Default 1, which uses only the calling thread.
     /// </summary>
     [Range(1, 256)]
     public int IntraOpThreads { get; set; } = 1;
 
-    /// <summary>Threads across operations. Default 1.</summary>
+    /// <summary>Threads across the operations of a model. Has no effect, because operations always run in sequence. Default 1.</summary>
     [Range(1, 256)]
     public int InterOpThreads { get; set; } = 1;
 
-    /// <summary>Whether idle threads of the two pools spin. Spinning saves microseconds of latency and triples CPU usage. Default false.</summary>
+    /// <summary>
+    /// Whether the threads of <c>Onnx:IntraOpThreads</c> and <c>Onnx:InterOpThreads</c> spin (busy-wait) when idle. Spinning saves
+    /// microseconds of latency and triples CPU usage. Default false.
+    /// </summary>
     public bool AllowSpinning { get; set; }
 
     /// <summary>
-    /// Whether each session keeps an arena of freed memory. Faster for large activations, but each version retains the memory of its
-    /// largest call. Default false.
+    /// Whether each loaded model version keeps freed memory for reuse (an arena). This is faster for large activations, but each version
+    /// retains the memory of its largest call. Default false.
     /// </summary>
     public bool UseMemoryArena { get; set; }
 
     /// <summary>
-    /// Whether each session preallocates one block for all activations of a shape. Helps only with the arena and repeated shapes. Default
-    /// false.
+    /// Whether each loaded model version preallocates one block of memory for all activations of an input shape. This helps only with
+    /// <c>Onnx:UseMemoryArena</c> and when shapes repeat. Default false.
     /// </summary>
     public bool UseMemoryPattern { get; set; }
 
@@ -44,20 +49,24 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     public long MaxModelBytes { get; set; } = int.MaxValue;
 
     /// <summary>
-    /// Timeout for loading a model, and separately for its warm-up. A model that exceeds it is rejected, so it cannot block its loader
+    /// Timeout for loading a model, and separately for its warm-up. A model that takes longer is rejected, so that it cannot block loading
     /// indefinitely. Default 60 s.
     /// </summary>
     [Range(0, 3_600, Above = true)]
     public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// A call may run inline on the caller's thread if its row count times the measured duration of a one-row call is below this. A
-    /// larger value lets slow models and large batches block the thread pool. Default 0.5 ms.
+    /// A call that is expected to take less than this time may run directly on the caller's thread. The estimate is the call's row count
+    /// times the measured duration of a one-row call. A larger value lets slow models and large batches block the thread pool. Default 0.5
+    /// ms.
     /// </summary>
     [Range(0, 0.01)]
     public TimeSpan InlineThreshold { get; set; } = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Calls timed after the warm-up; their median is used. Default 5.</summary>
+    /// <summary>
+    /// Number of calls that are timed after a model's warm-up. Their median is the measured duration that <c>Onnx:InlineThreshold</c> uses.
+    /// Default 5.
+    /// </summary>
     [Range(1, 1_000)]
     public int TimedCalls { get; set; } = 5;
 

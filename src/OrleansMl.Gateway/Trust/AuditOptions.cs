@@ -2,7 +2,7 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Gateway.Trust;
 
-/// <summary>The audit log; section <c>Audit</c>. Use the same values on all silos, because the shortest retention applies.</summary>
+/// <summary>How long the audit log is kept. Use the same value on all silos, because the shortest retention applies.</summary>
 public sealed class AuditOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>

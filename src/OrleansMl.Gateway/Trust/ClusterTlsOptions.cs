@@ -7,16 +7,22 @@ namespace OrleansMl.Gateway.Trust;
 /// </summary>
 public sealed class ClusterTlsOptions
 {
-    /// <summary>This silo's certificate file: PEM followed by intermediates, or PFX. Default: none, connections are unencrypted.</summary>
+    /// <summary>
+    /// This silo's certificate file for mutual TLS between silos: PEM (the certificate followed by its intermediates) or PFX. By default,
+    /// connections between silos are unencrypted.
+    /// </summary>
     public string? Certificate { get; set; }
 
-    /// <summary>File of the private key, PEM. Default: none, the key is in <see cref="Certificate"/>.</summary>
+    /// <summary>The private key file, in PEM format. By default, the key is read from the <c>Certificate</c> file.</summary>
     public string? Key { get; set; }
 
     /// <summary>Password of the PFX or of the PEM key. Default: none.</summary>
     public string? Password { get; set; }
 
-    /// <summary>The cluster's CA certificate file, PEM; may hold several during a rotation. Required with <see cref="Certificate"/>.</summary>
+    /// <summary>
+    /// The cluster's CA certificate file, in PEM format. The file may hold several certificates during a rotation. Required if
+    /// <c>Certificate</c> is set.
+    /// </summary>
     public string? Authority { get; set; }
 
     /// <summary>Whether it is on.</summary>

@@ -3,17 +3,20 @@ using OrleansMl.Gateway.Trust.Jwt;
 
 namespace OrleansMl.Gateway.Trust;
 
-/// <summary>Authentication and TLS of the gateway; section <c>Security</c>.</summary>
+/// <summary>
+/// How callers authenticate (API keys or tokens from an identity provider), and the TLS certificates for the API and for traffic between
+/// silos.
+/// </summary>
 public sealed class SecurityOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Security";
 
     /// <summary>
-    /// SHA-256 digests of the accepted keys, 64 hexadecimal digits each, with an optional name prefix (<c>ci:9f86…</c>) that identifies
-    /// the caller in histories, and optional roles (<c>ci:9f86…+shop:trainer</c>; default: cluster administrator).
-    /// The keys themselves are never stored in the configuration. None: only loopback calls are accepted, and a
-    /// process configured to listen on another address does not start.
+    /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each; the keys themselves are never stored in the configuration. A
+    /// digest may be preceded by a name that identifies the caller in histories (<c>ci:9f86…</c>) and followed by roles
+    /// (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. With no keys and no <c>Security:Jwt:Issuers</c>,
+    /// only loopback calls are accepted, and a silo configured to listen on another address does not start.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> ApiKeys { get; set; } = [];

@@ -3,18 +3,21 @@ namespace OrleansMl.Gateway.Trust;
 /// <summary>TLS of the HTTP port: version 1.2 or later, HTTP/1.1 and HTTP/2 on one port. Changed files are read again before the next handshake. Section <c>Security:Tls</c>.</summary>
 public sealed class TlsOptions
 {
-    /// <summary>The certificate file: PEM followed by intermediates, or PFX. Default: none, for http.</summary>
+    /// <summary>
+    /// The certificate file for HTTPS: PEM (the certificate followed by its intermediates) or PFX. By default, there is no certificate and
+    /// the silo serves plain HTTP.
+    /// </summary>
     public string? Certificate { get; set; }
 
-    /// <summary>File of the private key, PEM. Default: none, the key is in <see cref="Certificate"/>.</summary>
+    /// <summary>The private key file, in PEM format. By default, the key is read from the <c>Certificate</c> file.</summary>
     public string? Key { get; set; }
 
     /// <summary>Password of the PFX or PEM key; prefer an environment variable to a file. Default: none.</summary>
     public string? Password { get; set; }
 
     /// <summary>
-    /// CA certificate file, PEM. Every caller must present a certificate issued by it, in addition to its key. Default: no client
-    /// certificate is requested.
+    /// A CA certificate file, in PEM format. If set, every caller must present a client certificate issued by this CA, in addition to an
+    /// API key or token. Default: no client certificate is requested.
     /// </summary>
     public string? ClientAuthority { get; set; }
 }

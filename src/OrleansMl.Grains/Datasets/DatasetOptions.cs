@@ -2,33 +2,39 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Grains.Datasets;
 
-/// <summary>Limits of a dataset's grain.</summary>
+/// <summary>Limits for each dataset, such as the number of versions and the size of a version's metadata.</summary>
 public sealed class DatasetOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Datasets";
 
-    /// <summary>Maximum versions per dataset; each adds about 300 bytes to its state. Default 1,000.</summary>
+    /// <summary>Maximum versions per dataset; each adds about 300 bytes to the dataset's stored record. Default 1,000.</summary>
     [Range(1, 10_000)]
     public int VersionLimit { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum runs and model versions that reference versions of one dataset; each adds about 60 bytes to its state. Default 50,000.
+    /// Maximum runs and model versions that may reference one dataset, across all its versions; each adds about 60 bytes to the dataset's
+    /// stored record. Default 50,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int HoldLimit { get; set; } = 50_000;
 
-    /// <summary>Recent commands whose responses are kept, so that a retry gets the same response. Default 200.</summary>
+    /// <summary>
+    /// Number of recent changes to a dataset whose responses are kept, so that a retried request gets the same response. Default 200.
+    /// </summary>
     [Range(16, 10_000)]
     public int RecentCommands { get; set; } = 200;
 
-    /// <summary>Maximum bytes of a manifest as JSON (schema, shards, statistics), which is sent in messages. Default 2 MiB.</summary>
+    /// <summary>
+    /// Maximum bytes of a dataset version's manifest (schema, list of shards and statistics) as JSON. The manifest is sent between silos.
+    /// Default 2 MiB.
+    /// </summary>
     [Range(1 << 10, 3 << 20)]
     public int MaxManifestBytes { get; set; } = 2 << 20;
 
     /// <summary>
-    /// Maximum chunks per import by grain calls, across all files. A chunk has at most 2 MiB and adds about 140 bytes to the import's
-    /// task. Default 4,096, or 8 GiB.
+    /// Maximum chunks, across all files, of an import that a .NET client uploads through Orleans instead of HTTP. A chunk has at most 2 MiB
+    /// and adds about 140 bytes to the stored record of the import task. Default 4,096, which allows 8 GiB.
     /// </summary>
     [Range(1, 8_192)]
     public int MaxImportChunks { get; set; } = 4_096;

@@ -2,13 +2,19 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Grains.Models;
 
-/// <summary>Limits of a model's grain. Its state is read and written whole, so it stays small however many versions there are.</summary>
+/// <summary>
+/// Limits for each model in the registry: aliases, alias history and the size of a version's metadata. They keep the model's stored record,
+/// which is read and written whole, small for any number of versions.
+/// </summary>
 public sealed class ModelOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Models";
 
-    /// <summary>Most recent alias moves kept; each adds about 200 bytes of state. Default 1,000.</summary>
+    /// <summary>
+    /// Number of alias changes kept in a model's history; older changes are dropped. Each adds about 200 bytes to the model's stored
+    /// record. Default 1,000.
+    /// </summary>
     [Range(1, 1_000)]
     public int HistoryLimit { get; set; } = 1_000;
 
@@ -16,7 +22,9 @@ public sealed class ModelOptions
     [Range(1, 1_000)]
     public int AliasLimit { get; set; } = 64;
 
-    /// <summary>Recent commands whose responses are kept, so that a retry gets the same response. Default 1,000.</summary>
+    /// <summary>
+    /// Number of recent changes to a model whose responses are kept, so that a retried request gets the same response. Default 1,000.
+    /// </summary>
     [Range(16, 100_000)]
     public int RecentCommands { get; set; } = 1_000;
 

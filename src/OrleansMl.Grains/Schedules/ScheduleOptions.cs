@@ -4,30 +4,35 @@ using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Schedules;
 
-/// <summary>Limits of schedules.</summary>
+/// <summary>
+/// Limits for schedules, which start jobs at set times: how many there may be, how often they may fire and how much history they keep.
+/// </summary>
 public sealed class ScheduleOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Schedules";
 
     /// <summary>
-    /// Maximum schedules in the cluster, which bounds how many can fire at once; further ones are rejected. Concurrent calls may exceed
-    /// it slightly. Default 1,000.
+    /// Maximum schedules in the cluster, which bounds how many can fire at once; further ones are rejected. Schedules that are created at
+    /// the same moment may exceed the limit slightly. Default 1,000.
     /// </summary>
     [Range(0, 1_000_000)]
     public int Limit { get; set; } = 1_000;
 
-    /// <summary>Minimum interval between firings of a schedule; at least one minute, the period of reminders. Default 1 minute.</summary>
+    /// <summary>
+    /// Minimum interval between firings of a schedule. Must be at least one minute, the period of the Orleans reminders (durable timers)
+    /// that schedules use. Default 1 minute.
+    /// </summary>
     [Range(60, 31_622_400)]
     public TimeSpan MinInterval { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Firings kept in a schedule's history, which is part of its state. Default 100.</summary>
+    /// <summary>Number of firings kept in a schedule's history, which is stored with the schedule. Default 100.</summary>
     [Range(1, 10_000)]
     public int History { get; set; } = 100;
 
     /// <summary>
-    /// Attempts, a minute apart, to submit a firing's job while the model, data or job queue is unavailable; the firing then fails.
-    /// Default 10.
+    /// Maximum attempts, a minute apart, to submit a scheduled job while the model, data or job queue is unavailable. If all attempts fail,
+    /// that firing of the schedule fails. Default 10.
     /// </summary>
     [Range(1, 10_000)]
     [EarlierName("SubmitTries")]

@@ -2,28 +2,35 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Grains.Training;
 
-/// <summary>Limits and intervals of a training run's grain.</summary>
+/// <summary>
+/// How often the progress of a training run is saved, and limits on each run's attempts, configuration size and watchers (clients that
+/// follow its progress).
+/// </summary>
 public sealed class TrainingRunOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:TrainingRuns";
 
     /// <summary>
-    /// Interval between writes of routine progress. Watchers receive it immediately; unwritten progress is lost if the silo fails.
-    /// Default 5 s.
+    /// Interval at which a run's routine progress is saved. Watchers receive progress immediately, but unsaved progress is lost if the silo
+    /// fails. Default 5 s.
     /// </summary>
     [Range(0, 3_600)]
     public TimeSpan ProgressWritePeriod { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Maximum attempts that a run may lose to silo shutdowns or failures; these count against no other limit. Default 1,000.</summary>
+    /// <summary>
+    /// Maximum attempts that a run may lose to silo shutdowns or failures. Such attempts count against no other limit. Default 1,000.
+    /// </summary>
     [Range(1, 1_000_000)]
     public int MaxLostAttempts { get; set; } = 1_000;
 
-    /// <summary>Newest attempts whose record is kept. Default 50.</summary>
+    /// <summary>Number of attempts kept in a run's history; older attempts are dropped. Default 50.</summary>
     [Range(1, 1_000)]
     public int AttemptsKept { get; set; } = 50;
 
-    /// <summary>Maximum characters of a run's configuration, which is part of its state and snapshots. Default 256 Ki.</summary>
+    /// <summary>
+    /// Maximum characters of a run's configuration, which is stored with the run and returned with its status. Default 262,144.
+    /// </summary>
     [Range(1 << 10, 1 << 20)]
     public int MaxConfigLength { get; set; } = 256 << 10;
 
@@ -35,7 +42,7 @@ public sealed class TrainingRunOptions
     [Range(1, 1_000)]
     public int WatchBuffer { get; set; } = 16;
 
-    /// <summary>Delay before a failed model registration is retried. Default 5 s.</summary>
+    /// <summary>Delay before a run tries again to register its trained model after a failure. Default 5 s.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan RegisterRetryDelay { get; set; } = TimeSpan.FromSeconds(5);
 }

@@ -3,18 +3,24 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Events;
 
-/// <summary>How this silo consumes events.</summary>
+/// <summary>
+/// Timeouts, retries and concurrency with which this silo processes events from topics, for subscriptions, flow triggers and outgoing
+/// bridges.
+/// </summary>
 public sealed class EventConsumerOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Events";
 
-    /// <summary>Interval at which leases are renewed and partitions are rebalanced. Default 2 s.</summary>
+    /// <summary>
+    /// Interval at which a silo renews its leases on topic partitions, and at which partitions are rebalanced among silos. Default 2 s.
+    /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan RenewPeriod { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Time after its last renewal at which a silo loses its partitions. A killed silo's events are delayed this long. Default 10 s.
+    /// Time after which a silo loses its partitions unless it renews their leases. If a silo is killed, the events in its partitions are
+    /// delayed this long. Default 10 s.
     /// </summary>
     [Range(0, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
@@ -23,15 +29,17 @@ public sealed class EventConsumerOptions : ICheckedOptions
     [Range(1, 1_024)]
     public int MaxConcurrentBatches { get; set; } = 16;
 
-    /// <summary>Timeout for a batch; exceeding it counts as a failed attempt. Default 1 min.</summary>
+    /// <summary>Timeout for processing a batch of events. A timeout counts as a failed attempt. Default 1 min.</summary>
     [Range(0.1, 3_600)]
     public TimeSpan BatchTimeout { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Delay after a failed attempt; doubles up to <see cref="MaxRetryDelay"/>. Default 500 ms.</summary>
+    /// <summary>
+    /// Delay before a failed batch is retried. The delay doubles with each failure, up to <c>MaxRetryDelay</c>. Default 500 ms.
+    /// </summary>
     [Range(0.001, 3_600)]
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Maximum delay after a failed attempt. Default 30 s.</summary>
+    /// <summary>Maximum delay before a failed batch is retried. Default 30 s.</summary>
     [Range(0, 3_600)]
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(30);
 

@@ -6,7 +6,9 @@ using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Services.Federated;
 
-/// <summary>Limits and timeouts of federated jobs on silos.</summary>
+/// <summary>
+/// Limits and timeouts for federated learning: how silos receive and sum model updates, and how devices register and check in.
+/// </summary>
 public sealed class FederatedOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
@@ -23,7 +25,7 @@ public sealed class FederatedOptions : ICheckedOptions
     [Range(0, 1L << 40)]
     public long UpdateBufferBytes { get; set; } = 64 << 20;
 
-    /// <summary>Threads that check and sum updates; 0: one fewer than the machine has cores. Default 0.</summary>
+    /// <summary>Threads that check and sum updates. The default, 0, uses the number of cores minus one.</summary>
     [Range(0, 1_024)]
     public int FoldingThreads { get; set; }
 
@@ -36,40 +38,48 @@ public sealed class FederatedOptions : ICheckedOptions
     [EarlierName("CommitPatience")]
     public TimeSpan CommitTimeout { get; set; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Rounds whose updates stay in the ledger, so that a device that resends an update gets the original response. Default 10.</summary>
+    /// <summary>
+    /// Number of recent rounds whose accepted updates stay recorded in the database, so that a device that resends an update gets the
+    /// original response. Default 10.
+    /// </summary>
     [Range(1, 10_000)]
     public int KeepRounds { get; set; } = 10;
 
-    /// <summary>Most recent base weights of a job kept in the store, for downloads by slow devices and for computing deltas. Default 5.</summary>
+    /// <summary>
+    /// Number of a job's most recent base weights (the weights from which a round starts) that stay in the artifact store. They are used
+    /// for downloads by slow devices and for computing deltas. Default 5.
+    /// </summary>
     [Range(1, 1_000)]
     public int KeepBases { get; set; } = 5;
 
     /// <summary>
-    /// Devices per leaf grain that receives updates. Each leaf holds a sum twice the size of the model. Fewer leaves than silos save
-    /// memory; more bring no benefit. Default 500.
+    /// Devices per leaf, the component that receives and sums updates. A round has at most one leaf per silo, and each leaf holds a sum
+    /// twice the size of the model. A larger value can save memory by using fewer leaves. Default 500.
     /// </summary>
     [Range(1, 1_000_000)]
     public int ClientsPerLeaf { get; set; } = 500;
 
-    /// <summary>Maximum cohort size of a job. Default 100,000.</summary>
+    /// <summary>Maximum cohort size (devices per round) of a job. Default 100,000.</summary>
     [Range(1, 10_000_000)]
     public int MaxCohort { get; set; } = 100_000;
 
-    /// <summary>Maximum characters of a job's configuration, which is part of its state and snapshots. Default 256 Ki.</summary>
+    /// <summary>
+    /// Maximum characters of a job's configuration, which is stored with the job and returned with its status. Default 262,144.
+    /// </summary>
     [Range(1 << 10, 1 << 20)]
     public int MaxConfigLength { get; set; } = 256 << 10;
 
     /// <summary>
-    /// Attempts, 5 s apart, at long-running work after a transient failure such as an unavailable store, before its round fails. Default
-    /// 60.
+    /// Maximum attempts, 5 s apart, at a long-running step of a round after a transient failure such as an unavailable store. If all
+    /// attempts fail, the round fails. Default 60.
     /// </summary>
     [Range(1, 10_000)]
     [EarlierName("WorkTries")]
     public int MaxWorkAttempts { get; set; } = 60;
 
     /// <summary>
-    /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies devices for <c>secure.mode: active</c>. Invalid
-    /// signatures are then rejected on arrival and cannot make other devices abort. Default: none, only devices verify signatures.
+    /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies devices for <c>secure.mode: active</c>. If the key is
+    /// set, invalid signatures are rejected on arrival and cannot make other devices abort. By default, only devices verify signatures.
     /// </summary>
     public string DeviceAuthority { get; set; } = "";
 

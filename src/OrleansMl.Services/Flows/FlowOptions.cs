@@ -2,19 +2,26 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Flows;
 
-/// <summary>Access of flows to systems outside the cluster.</summary>
+/// <summary>
+/// The URLs to which flows (workflows) may send webhooks, and the secrets that sign them. <c>NotifyUrls</c> and <c>NotifySecret</c> apply
+/// to the project <c>default</c>; every other project has its own under <c>Projects</c>.
+/// </summary>
 public sealed class FlowOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Flows";
 
     /// <summary>
-    /// URL prefixes to which webhooks may be sent, such as <c>https://hooks.example.org/</c>. None: the <c>notify</c> step is disabled.
+    /// URL prefixes to which webhooks may be sent, such as <c>https://hooks.example.org/</c>. If the list is empty, the <c>notify</c> step
+    /// is disabled.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> NotifyUrls { get; set; } = [];
 
-    /// <summary>The secret that webhooks are signed with: <c>whsec_</c> and a base64 key as in Standard Webhooks, or any string. Empty: they are not signed.</summary>
+    /// <summary>
+    /// The secret that webhooks are signed with: either <c>whsec_</c> followed by a base64 key, as in Standard Webhooks, or any other
+    /// string. If the secret is empty, webhooks are not signed.
+    /// </summary>
     /// <value>The default is empty.</value>
     public string NotifySecret { get; set; } = "";
 

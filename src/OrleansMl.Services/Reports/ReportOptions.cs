@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Services.Reports;
 
-/// <summary>Options of model reports.</summary>
+/// <summary>Whether new model versions get a report automatically, and how much time and space model reports may use.</summary>
 public sealed class ReportOptions
 {
     /// <summary>The configuration's section.</summary>
@@ -11,7 +11,10 @@ public sealed class ReportOptions
     /// <summary>Whether each new model version gets a short report in the background. Default true.</summary>
     public bool Automatic { get; set; } = true;
 
-    /// <summary>Maximum versions that wait for their automatic report. Beyond it, the oldest get theirs on request. Default 100.</summary>
+    /// <summary>
+    /// Maximum model versions waiting for an automatic report. Beyond the limit, the oldest leave the queue and get a report only on
+    /// request. Default 100.
+    /// </summary>
     [Range(1, 1_000)]
     public int QueueLimit { get; set; } = 100;
 
@@ -19,7 +22,10 @@ public sealed class ReportOptions
     [Range(1, 100)]
     public int AutomaticTimePercent { get; set; } = 25;
 
-    /// <summary>Maximum bytes of the ONNX file of a version that gets an automatic report, which loads a second copy of the model. Default 256 MiB.</summary>
+    /// <summary>
+    /// A model version gets an automatic report only if its ONNX file has at most this many bytes, because the report loads a second copy
+    /// of the model. Default 256 MiB.
+    /// </summary>
     [Range(1, int.MaxValue)]
     public int MaxAutomaticModelBytes { get; set; } = 256 << 20;
 

@@ -3,15 +3,15 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>Limits and timeouts of long-running inference.</summary>
+/// <summary>Limits for batch scoring jobs, which compute predictions in the background, and how long their results are kept.</summary>
 public sealed class ScoringOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Jobs";
 
     /// <summary>
-    /// Maximum concurrent jobs on this silo. Each occupies at most one inference thread, so this bounds the threads taken from online
-    /// requests. 0: none. Default 1.
+    /// Maximum concurrent jobs on this silo; with 0, this silo runs no jobs. Each job occupies at most one inference thread, so this value
+    /// limits the threads taken from online requests. Default 1.
     /// </summary>
     [Range(0, 256)]
     public int Slots { get; set; } = 1;
@@ -20,7 +20,7 @@ public sealed class ScoringOptions : ICheckedOptions
     [Range(1, 65_536)]
     public int BatchRows { get; set; } = 256;
 
-    /// <summary>Maximum queued jobs in the cluster; further ones are rejected. Default 10,000.</summary>
+    /// <summary>Maximum queued jobs per project; further ones are rejected. Default 10,000.</summary>
     [Range(1, 1_000_000)]
     public int QueueLimit { get; set; } = 10_000;
 
@@ -42,11 +42,14 @@ public sealed class ScoringOptions : ICheckedOptions
     [Range(1, 1_000)]
     public int MaxAttempts { get; set; } = 5;
 
-    /// <summary>Retention of results, unless the job specifies one. Default 7 days.</summary>
+    /// <summary>How long a job's results are kept, unless the job specifies its own retention. Default 7 days.</summary>
     [Range(60, 315_360_000)]
     public TimeSpan KeepResults { get; set; } = TimeSpan.FromDays(7);
 
-    /// <summary>Maximum chunks per job; they are part of its state. Default 5,000.</summary>
+    /// <summary>
+    /// Maximum chunks per job. A chunk is the rows between two checkpoints (<c>chunk_rows</c>), and each chunk adds to the job's stored
+    /// record. Default 5,000.
+    /// </summary>
     [Range(1, 100_000)]
     public int MaxChunks { get; set; } = 5_000;
 

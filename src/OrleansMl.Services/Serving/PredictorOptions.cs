@@ -3,7 +3,10 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Serving;
 
-/// <summary>Limits of this silo's loaded models.</summary>
+/// <summary>
+/// How many model versions this silo keeps loaded for predictions, how much memory and how many threads they may use, and how failed loads
+/// are retried.
+/// </summary>
 public sealed class PredictorOptions : ICheckedOptions
 {
     /// <summary>The configuration's section.</summary>
@@ -17,14 +20,16 @@ public sealed class PredictorOptions : ICheckedOptions
     public int SessionLimit { get; set; } = 4_096;
 
     /// <summary>
-    /// Memory budget in bytes for all loaded versions, each counted as <see cref="SessionOverheadBytes"/> plus <see cref="MemoryFactor"/>
-    /// times its file size. The least recently used version is evicted before another is loaded; a version larger than the budget is
-    /// rejected. Default 4 GiB.
+    /// Memory budget in bytes for all loaded model versions. Each version counts as its file size times <c>MemoryFactor</c>, plus
+    /// <c>SessionOverheadBytes</c>. If a new version does not fit, the least recently used is evicted first; a version larger than the
+    /// budget is rejected. Default 4 GiB.
     /// </summary>
     [Range(1 << 20, 1L << 50)]
     public long MaxSessionBytes { get; set; } = 4L << 30;
 
-    /// <summary>Bytes of memory per byte of a version's ONNX file, allowing for a second, CPU-optimized copy of the weights. Default 2.</summary>
+    /// <summary>
+    /// Estimated bytes of memory per byte of a version's ONNX file, allowing for a second, CPU-optimized copy of the weights. Default 2.
+    /// </summary>
     [Range(1, 100)]
     public double MemoryFactor { get; set; } = 2;
 
@@ -36,7 +41,10 @@ public sealed class PredictorOptions : ICheckedOptions
     [Range(1, 1_024)]
     public int Threads { get; set; } = Environment.ProcessorCount;
 
-    /// <summary>In-flight calls from one silo to another at which a version is loaded on an additional silo. Default 32.</summary>
+    /// <summary>
+    /// Number of in-flight calls from one silo to another at which the receiving silo counts as busy. When all silos that serve a model
+    /// version are busy, an additional silo loads the version. Default 32.
+    /// </summary>
     [Range(1, 1_000_000)]
     public int CallsPerReplica { get; set; } = 32;
 
@@ -51,7 +59,9 @@ public sealed class PredictorOptions : ICheckedOptions
     [Range(1, 86_400)]
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Delay before a failed load is retried; doubles up to <see cref="MaxRetryDelay"/>. Default 1 s.</summary>
+    /// <summary>
+    /// Delay before a failed load is retried. The delay doubles with each failure, up to <c>MaxRetryDelay</c>. Default 1 s.
+    /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);
 

@@ -5,8 +5,8 @@ using OrleansMl.Sockets;
 namespace OrleansMl.Silo.Operations;
 
 /// <summary>
-/// Resource limits for connections to this silo's HTTP and gRPC ports, applied before authentication. Section <c>Http</c>. Slow
-/// clients are disconnected so that they cannot hold connections and memory for long.
+/// Timeouts and limits for connections to this silo's HTTP and gRPC ports. They apply before authentication and disconnect slow clients,
+/// which would otherwise tie up connections and memory.
 /// </summary>
 internal sealed class HttpOptions
 {
@@ -28,15 +28,15 @@ internal sealed class HttpOptions
     public double KeepAliveSeconds { get; set; } = 130;
 
     /// <summary>
-    /// Minimum average rate of a request body in bytes per second; below it, the response is 408 and the connection closes. 0: no
-    /// minimum. gRPC streams are exempt, since they may be idle. Default 240.
+    /// Minimum average rate in bytes per second at which a client must send a request body; 0 disables the check. A slower client gets 408
+    /// and is disconnected. gRPC streams are exempt, since they may be idle. Default 240.
     /// </summary>
     [Range(0, 1e9)]
     public double MinRequestBytesPerSecond { get; set; } = 240;
 
     /// <summary>
-    /// Minimum rate in bytes per second at which a client must read a response; below it, the connection closes. The default allows an
-    /// hour per megabyte, so raise it if clients are known to be fast. 0: no minimum. Default 240.
+    /// Minimum rate in bytes per second at which a client must read a response; 0 disables the check. A slower client is disconnected. The
+    /// default of 240 allows an hour per megabyte, so raise the value if clients are known to be fast.
     /// </summary>
     [Range(0, 1e9)]
     public double MinResponseBytesPerSecond { get; set; } = 240;
@@ -65,9 +65,10 @@ internal sealed class HttpOptions
     public int MaxStreamsPerConnection { get; set; } = 100;
 
     /// <summary>
-    /// Threads that poll plain HTTP sockets and handle fast requests inline (inference with bodies up to 256 KiB and models up to 0.5
-    /// ms). This avoids a thread switch, which costs more than a small model. Linux only; 0: the framework's sockets, as for TLS and
-    /// gRPC. At most 64. Default: one per core, at most 16; silos of a cluster on one machine share its cores.
+    /// Number of threads that poll HTTP connections without TLS, at most 64; Linux only. These threads also handle fast predictions
+    /// themselves (bodies up to 256 KiB, models up to 0.5 ms), because a thread switch costs more than running a small model. 0 uses
+    /// ASP.NET Core's standard sockets, as TLS and gRPC always do. Default: one per core, at most 16; silos of one cluster on the same
+    /// machine divide the cores among them.
     /// </summary>
     [Range(0, EpollSettings.MaxThreads)]
     public int? SocketThreads { get; set; }

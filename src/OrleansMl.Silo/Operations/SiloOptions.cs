@@ -5,20 +5,26 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>This silo's identity, endpoints and data folder. Section <c>Silo</c>.</summary>
+/// <summary>
+/// The name, roles, network addresses, data folder and training devices of this silo (one server process of the cluster).
+/// </summary>
 internal sealed class SiloOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Silo";
 
-    /// <summary>The silo's name, unique in its cluster and the prefix of its slot IDs. Default <c>silo-1</c>, sufficient for a single silo.</summary>
+    /// <summary>
+    /// The silo's name, which must be unique in its cluster. The IDs of the silo's compute slots begin with this name. Default
+    /// <c>silo-1</c>, sufficient for a single silo.
+    /// </summary>
     public string Name { get; set; } = "silo-1";
 
     /// <summary>The cluster to join. Silos with the same ID and database discover each other. Default <c>oml</c>.</summary>
     public string ClusterId { get; set; } = "oml";
 
     /// <summary>
-    /// The service whose state the silo reads. It stays the same when a cluster is replaced by one with another ID. Default <c>oml</c>.
+    /// The ID under which the cluster's state is stored in the database. Keep it the same when you replace a cluster with one that has
+    /// another <c>ClusterId</c>. Default <c>oml</c>.
     /// </summary>
     public string ServiceId { get; set; } = "oml";
 
@@ -26,14 +32,14 @@ internal sealed class SiloOptions
     public IReadOnlyList<string> Roles { get; set; } = SiloRoles.All;
 
     /// <summary>
-    /// The HTTP listen address. It always serves health, metrics and artifacts for other silos, and the API with the role gateway. Port 0
-    /// picks a free port. Default <c>http://127.0.0.1:8080</c>.
+    /// The HTTP listen address. Every silo serves health checks, metrics and artifacts for other silos here; a silo with the role
+    /// <c>gateway</c> also serves the API. Port 0 picks a free port. Default <c>http://127.0.0.1:8080</c>.
     /// </summary>
     public string Url { get; set; } = "http://127.0.0.1:8080";
 
     /// <summary>
-    /// The cleartext gRPC listen address, with the role gateway. It is HTTP/2 only, because a port cannot negotiate the HTTP version
-    /// without TLS. Port 0 picks a free port. Default: none, no second port is opened.
+    /// The listen address for gRPC without TLS; requires the role <c>gateway</c>. This port accepts only HTTP/2, because a port cannot
+    /// negotiate the HTTP version without TLS. Port 0 picks a free port. Default: no second port is opened.
     /// </summary>
     public string? GrpcUrl
     {
@@ -43,25 +49,26 @@ internal sealed class SiloOptions
     }
 
     /// <summary>
-    /// The address at which other silos reach this one. Default 127.0.0.1, for silos on one machine. Any other address requires mutual
-    /// TLS (<c>Security:ClusterTls</c>) or <see cref="TrustedNetwork"/>.
+    /// The address at which other silos reach this one. Default 127.0.0.1, for silos on one machine. Any other address requires mutual TLS
+    /// (<c>Security:ClusterTls</c>) or <c>Silo:TrustedNetwork</c>.
     /// </summary>
     public string AdvertisedAddress { get; set; } = "127.0.0.1";
 
-    /// <summary>Port for other silos; 0 picks a free port. Default 0.</summary>
+    /// <summary>The port on which other silos connect to this one; 0 picks a free port. Default 0.</summary>
     [Range(0, 65_535)]
     public int SiloPort { get; set; }
 
     /// <summary>
-    /// Port for trusted .NET clients of the grain interfaces; 0 picks a free port. Default: none, the port stays closed. Calls on it need
-    /// a token (<c>ClusterTokens:GrainCalls</c>), except on loopback with no security configured.
+    /// The port on which trusted .NET clients call the cluster directly through Orleans (the grain interfaces); 0 picks a free port. Calls
+    /// need a token (<c>ClusterTokens:GrainCalls</c>), except on loopback with no security configured. Default: the port stays closed.
     /// </summary>
     [Range(0, 65_535)]
     public int? GatewayPort { get; set; }
 
     /// <summary>
-    /// Declares that only this cluster's machines can reach <see cref="AdvertisedAddress"/> (a private network or network policy). Not
-    /// needed with <c>Security:ClusterTls</c>; without it, traffic between silos is unauthenticated. Default false.
+    /// Declares that only this cluster's machines can reach <c>Silo:AdvertisedAddress</c>, because of a private network or network policy.
+    /// Not needed with <c>Security:ClusterTls</c>. Without <c>Security:ClusterTls</c>, traffic between silos is unauthenticated. Default
+    /// false.
     /// </summary>
     public bool TrustedNetwork { get; set; }
 
@@ -76,19 +83,26 @@ internal sealed class SiloOptions
     public string DataDirectory { get; set; } = "oml-data";
 
     /// <summary>
-    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files), capped at a tenth of
-    /// the disk. Below it, the silo accepts no runs and hands over its current ones; loaded models keep serving. Default 256 MiB.
+    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files), capped at a tenth of the
+    /// disk. With less free space, the silo accepts no runs and hands its current runs over to other silos; loaded models keep serving.
+    /// Default 256 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MinFreeBytes { get; set; } = 256L << 20;
 
-    /// <summary>Devices that train, each a compute slot: <c>cpu:0</c>, <c>cuda:1</c>, … Default: one <c>cpu:0</c>, which is also added if only GPUs are listed. At most 64.</summary>
+    /// <summary>
+    /// The devices that this silo trains on, such as <c>cpu:0</c> or <c>cuda:1</c>; at most 64. Each device is one compute slot. Default:
+    /// one <c>cpu:0</c>, which is also added if only GPUs are listed.
+    /// </summary>
     public IReadOnlyList<string> Slots { get; set; } = ["cpu:0"];
 
     /// <summary>Shows Orleans' dashboard under <c>/dashboard</c>. Default false.</summary>
     public bool Dashboard { get; set; }
 
-    /// <summary>Reads the name, address and cluster from the silo's pod, and immediately declares silos of deleted pods dead. Default false.</summary>
+    /// <summary>
+    /// Whether the silo reads its name, address and cluster ID from its Kubernetes pod. Silos whose pods were deleted are then declared
+    /// dead immediately. Default false.
+    /// </summary>
     public bool Kubernetes { get; set; }
 
     /// <summary>Returns the validation errors, each with the key, the expected value and the actual value.</summary>

@@ -4,13 +4,13 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>Export of traces, metrics and logs. Section <c>Telemetry</c>.</summary>
+/// <summary>Where and in how much detail this silo exports traces, metrics and logs.</summary>
 internal sealed class TelemetryOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Telemetry";
 
-    /// <summary>An OpenTelemetry collector's gRPC address, for example <c>http://127.0.0.1:4317</c>. Default: none, nothing is sent.</summary>
+    /// <summary>An OpenTelemetry collector's gRPC address, for example <c>http://127.0.0.1:4317</c>. By default, nothing is sent.</summary>
     public string? OtlpEndpoint { get; set; }
 
     /// <summary>Serves Prometheus metrics at <c>/metrics</c>. Default true.</summary>
@@ -24,15 +24,17 @@ internal sealed class TelemetryOptions : ICheckedOptions
     public double TraceRatio { get; set; } = 0.05;
 
     /// <summary>
-    /// Histogram buckets per factor of ten, 3 to 50. Default 50: percentiles of uniform durations are off by at most 5%. Each bucket is a
-    /// line of <c>/metrics</c> per called model version; 10 needs a fifth of the lines, but percentiles may be off by 25%.
+    /// Number of histogram buckets for each factor of ten, 3 to 50. Each bucket adds one line to <c>/metrics</c> for every model version
+    /// that was called. With the default of 50, percentiles of uniformly distributed durations are off by at most 5%. A value of 10 needs a
+    /// fifth of the lines, but percentiles may be off by 25%.
     /// </summary>
     [Range(3, 50)]
     public int BucketsPerDecade { get; set; } = DurationBuckets.PerDecade;
 
     /// <summary>
-    /// Maximum series of a per-model metric, one for each version and outcome since startup; 100 to 1,000,000. Default 10,000. Further
-    /// measurements go to one series without a model, labelled <c>otel_metric_overflow</c>.
+    /// Maximum time series of each per-model metric, 100 to 1,000,000. Every combination of model version and outcome since startup uses
+    /// one series. Beyond the limit, measurements go to one series that names no model and is labelled <c>otel_metric_overflow</c>. Default
+    /// 10,000.
     /// </summary>
     [Range(100, 1_000_000)]
     public int MaxModelSeries { get; set; } = 10_000;

@@ -4,7 +4,10 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>How a silo runs the worker processes of its compute slots. Section <c>Workers</c>.</summary>
+/// <summary>
+/// Threads, memory limits and timeouts of the worker processes that train models. A silo runs one worker for each device in
+/// <c>Silo:Slots</c>.
+/// </summary>
 internal sealed class WorkerOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
@@ -21,12 +24,15 @@ internal sealed class WorkerOptions : ICheckedOptions
     public int Threads { get; set; } = 1;
 
     /// <summary>
-    /// Resident bytes above which a worker is killed, so that a leak fails one attempt instead of the machine. Default: three quarters of
-    /// the machine's memory (in a container, half of its limit), divided by the number of slots.
+    /// Maximum resident memory of a worker, in bytes. A worker that exceeds the limit is killed, so that a leak fails one attempt instead
+    /// of the machine. Default: three quarters of the machine's memory (in a container, half of its limit), divided by the number of slots.
     /// </summary>
     public long? MemoryLimitBytes { get; set; }
 
-    /// <summary>Timeout in seconds from a worker's start to its handshake. Default 60, since the runtime loads slowly from a cold disk.</summary>
+    /// <summary>
+    /// Seconds that a new worker has to start and complete its handshake with the silo. Default 60, since the runtime loads slowly from a
+    /// cold disk.
+    /// </summary>
     public double StartTimeoutSeconds { get; set; } = 60;
 
     /// <summary>Seconds between a worker's heartbeats. Default 1.</summary>
@@ -48,39 +54,42 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double PingSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. A longer time wastes a
-    /// device on work that will be rejected.
+    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. With a larger value, such
+    /// a worker occupies its device longer with work that will be rejected.
     /// </summary>
     public double PingTimeoutSeconds { get; set; } = 15;
 
-    /// <summary>Seconds for which a worker gathers progress before it sends it. Default 0.5.</summary>
+    /// <summary>Seconds for which a worker collects progress updates before sending them to the silo. Default 0.5.</summary>
     public double ProgressSeconds { get; set; } = 0.5;
 
     /// <summary>Seconds that a worker has to stop gracefully before it is killed. Default 10.</summary>
     public double StopTimeoutSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds that a draining silo waits for its workers to write checkpoints and for its reports to be accepted. Default 60. Workers
-    /// are then killed, and their runs resume from the previous checkpoint.
+    /// Seconds that a silo waits during a graceful shutdown for its workers to write checkpoints and for its last progress reports to be
+    /// accepted. After this time the workers are killed, and their runs resume from the previous checkpoint. Default 60.
     /// </summary>
     public double HandOverTimeoutSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Seconds for which a report is retried while the run's grain, the database or the artifact store is unavailable; training continues
-    /// meanwhile. Default 900. The attempt then fails.
+    /// Seconds for which a silo retries a run's progress report while the silo that manages the run, the database or the artifact store is
+    /// unavailable. Training continues meanwhile; after this time, the attempt fails. Default 900.
     /// </summary>
     [EarlierName("ReportPatienceSeconds")]
     public double ReportRetryTimeoutSeconds { get; set; } = 900;
 
-    /// <summary>Seconds between a silo's reports of its slots to the pool. Default 2; the pool's lease must be several times that.</summary>
+    /// <summary>
+    /// Seconds between a silo's reports on its compute slots to the cluster's scheduler. <c>OrleansMl:TrainingPool:LeaseExpiry</c> must be
+    /// several times this interval. Default 2.
+    /// </summary>
     public double SlotReportSeconds { get; set; } = 2;
 
-    /// <summary>Seconds between probes of an unavailable GPU; its slot accepts tasks again once a probe passes. Default 60.</summary>
+    /// <summary>Seconds between checks of an unavailable GPU. The GPU's slot accepts tasks again once a check passes. Default 60.</summary>
     public double DeviceProbeSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Maximum metric points buffered for a run whose reports cannot be delivered. Default 100,000 (about 20 MB). Beyond it, the silo
-    /// stops reading from the worker, which then waits.
+    /// Maximum metric points buffered for a run whose reports cannot be delivered. Default 100,000 (about 20 MB). When the buffer is full,
+    /// the silo stops reading from the worker, which then waits.
     /// </summary>
     [Range(1_000, 10_000_000)]
     public int MaxPendingPoints { get; set; } = 100_000;

@@ -3,15 +3,18 @@ namespace OrleansMl.Storage.Artifacts;
 /// <summary>Storage for datasets, checkpoints and models.</summary>
 public sealed class ArtifactOptions
 {
-    /// <summary>The kind of store. Default: local files, which need no setup.</summary>
+    /// <summary>Where artifacts are stored. Default <c>Local</c>: files on the silo's disk, which need no setup.</summary>
     public ArtifactKind Kind { get; set; } = ArtifactKind.Local;
 
-    /// <summary>The folder of the local store. A silo's default is in its data folder; without a silo it is <c>artifacts/store</c>.</summary>
+    /// <summary>
+    /// The folder for artifacts when <c>Kind</c> is <c>Local</c>. The default is in the silo's data folder, or <c>artifacts/store</c> when
+    /// the store is used without a silo.
+    /// </summary>
     public string Path { get; set; } = "artifacts/store";
 
     /// <summary>
-    /// The folder of the read-through cache for PostgreSQL or S3, one per silo process. A silo's default is in its data folder; without a
-    /// silo it is <c>artifacts/cache</c>.
+    /// The folder in which artifacts from PostgreSQL or S3 are cached. Each silo process needs its own. The default is in the silo's data
+    /// folder, or <c>artifacts/cache</c> when the store is used without a silo.
     /// </summary>
     public string CachePath { get; set; } = "artifacts/cache";
 

@@ -14,7 +14,7 @@ public sealed class S3ArtifactOptions
     /// <summary>The prefix of object keys, so that a bucket can be shared. Default <c>oml/</c>.</summary>
     public string Prefix { get; set; } = "oml/";
 
-    /// <summary>The address of an S3-compatible server; null: Amazon's own for <see cref="Region"/>.</summary>
+    /// <summary>The address of an S3-compatible server. Default: Amazon's endpoint for the configured <c>Region</c>.</summary>
     public Uri? Endpoint { get; set; }
 
     /// <summary>The region. Default <c>us-east-1</c>, which S3-compatible servers accept.</summary>
@@ -28,8 +28,8 @@ public sealed class S3ArtifactOptions
     public int PartMebibytes { get; set; } = 16;
 
     /// <summary>
-    /// Idle timeout of a call in seconds. The call is then aborted and retried at most twice (or as set by AWS_MAX_ATTEMPTS); a download
-    /// resumes where it stopped. Default 20.
+    /// Seconds without data after which a call to S3 is aborted. The call is retried at most twice (or as set by AWS_MAX_ATTEMPTS); a
+    /// download resumes where it stopped. Default 20.
     /// </summary>
     [Range(1, 600)]
     public int IdleTimeoutSeconds { get; set; } = 20;

@@ -6,8 +6,8 @@ namespace OrleansMl.Storage.Federated;
 public sealed class FederatedStorageOptions
 {
     /// <summary>
-    /// Maximum updates per transaction. Default 500, about as many as arrive during one commit. A smaller value reduces the wait per
-    /// update on a slow database, but needs more commits.
+    /// Maximum model updates from devices that are written in one database transaction. Default 500, about as many as arrive during one
+    /// commit. A smaller value reduces the wait per update on a slow database, but needs more commits.
     /// </summary>
     [Range(1, 10_000)]
     public int CommitBatch { get; set; } = 500;
@@ -19,8 +19,8 @@ public sealed class FederatedStorageOptions
     public int CommitQueueMebibytes { get; set; } = 64;
 
     /// <summary>
-    /// Maximum distinct label sets across devices. Default 10,000, at most 30,000. Without a limit, a label with a unique value per
-    /// device would create one set per device.
+    /// Maximum distinct combinations of device labels. Default 10,000, at most 30,000. Without a limit, a label with a unique value per
+    /// device would create one combination per device.
     /// </summary>
     [Range(1, 30_000)]
     public int MaxLabelSets { get; set; } = 10_000;

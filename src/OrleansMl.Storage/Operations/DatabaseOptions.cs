@@ -8,7 +8,10 @@ public sealed class DatabaseOptions
     /// <summary>The database provider. Default: SQLite, which needs no installation.</summary>
     public DatabaseProvider Provider { get; set; } = DatabaseProvider.Sqlite;
 
-    /// <summary>The driver's connection string, for example <c>Data Source=artifacts/oml/oml.db</c> or <c>Host=…;Database=…;Username=…</c>. A silo's default is the embedded database in its data folder; PostgreSQL's must be given.</summary>
+    /// <summary>
+    /// The driver's connection string, for example <c>Data Source=artifacts/oml/oml.db</c> or <c>Host=…;Database=…;Username=…</c>. Required
+    /// for PostgreSQL. With SQLite, the default is the embedded database in the silo's data folder.
+    /// </summary>
     public string ConnectionString { get; set; } = "";
 
     /// <summary>
@@ -19,16 +22,16 @@ public sealed class DatabaseOptions
     public int RetrySeconds { get; set; } = 90;
 
     /// <summary>
-    /// Seconds that Orleans' own providers wait for a connection while the database is unavailable. Default 20: below the 30 s timeout of
-    /// a grain call, so that the caller gets the actual cause.
+    /// Seconds that Orleans' own database calls wait for a connection while the database is unavailable. Default 20, which is below
+    /// Orleans' 30 s call timeout, so that the caller gets the database error instead of a timeout.
     /// </summary>
     [Range(0, 30)]
     public int OrleansRetrySeconds { get; set; } = 20;
 
     /// <summary>
-    /// PostgreSQL: seconds after which the server aborts an idle transaction. Default 10. Otherwise a silo that is paused or disconnected
-    /// mid-transaction would keep its row locks and block the attempt that takes over its run. A smaller value also aborts transactions
-    /// of slow silos, which retry them.
+    /// Seconds after which PostgreSQL aborts an idle transaction. Without this timeout, a silo that is paused or disconnected during a
+    /// transaction would keep its row locks and block the attempt that takes over its run. A smaller value also aborts the transactions of
+    /// slow silos, which then retry. Default 10.
     /// </summary>
     [Range(1, 3_600)]
     public int IdleTransactionSeconds { get; set; } = 10;

@@ -21,9 +21,9 @@ public sealed class TrackingStorageOptions
     public int MaxExperiments { get; set; } = 20_000;
 
     /// <summary>
-    /// A URI such as <c>s3://bucket/mlflow</c> under which MLflow's clients store the artifacts of new experiments themselves, like MLflow's
-    /// <c>--default-artifact-root</c>. The cluster never reads these files, so it cannot serve the models among them. Default experiments
-    /// are not affected. Default: empty, which stores artifacts in the cluster.
+    /// A URI, such as <c>s3://bucket/mlflow</c>, to which MLflow clients upload the artifacts of new experiments directly, like MLflow's
+    /// <c>--default-artifact-root</c>. The cluster never reads files there, so it cannot serve models stored there. The setting does not
+    /// affect default experiments. If it is empty (the default), artifacts are stored in the cluster.
     /// </summary>
     public string DefaultArtifactRoot { get; set; } = "";
 }

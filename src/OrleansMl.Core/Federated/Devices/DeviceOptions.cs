@@ -15,20 +15,22 @@ public sealed class DeviceOptions : ICheckedOptions
     public DeviceEnrolment Registration { get; set; }
 
     /// <summary>
-    /// Origins of web pages that may act as devices (CORS): <c>https://app.example.org</c>, without a path; <c>*</c>: any. Browsers block
-    /// other origins from the device routes. Native apps need no entry.
+    /// Origins of web pages that may act as devices (CORS), such as <c>https://app.example.org</c>, without a path. <c>*</c> allows any
+    /// origin. Browsers block other origins from the device routes. Native apps need no entry.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
 
-    /// <summary>Lifetime of a device token in days. The device renews it with its secret, which costs a database write. 0.01 to 365.</summary>
+    /// <summary>
+    /// Lifetime of a device token in days. A device renews the token with its secret, which costs a database write. 0.01 to 365.
+    /// </summary>
     /// <value>The default is 7.</value>
     [Range(0.01, 365)]
     public double TokenDays { get; set; } = 7;
 
     /// <summary>
-    /// Maximum devices waiting for work in this process, about 500 bytes each plus the connection. Further devices immediately get a time
-    /// to retry. 0 to 1,000,000.
+    /// Maximum devices waiting for work in this process, about 500 bytes each plus the connection. Further devices are immediately told
+    /// when to retry. 0 to 1,000,000.
     /// </summary>
     /// <value>The default is 20,000.</value>
     [Range(0, 1_000_000)]
@@ -41,24 +43,25 @@ public sealed class DeviceOptions : ICheckedOptions
 
     /// <summary>
     /// Check-ins per second per device, on each silo, with a burst of ten seconds' worth. Check-ins that receive work are not counted,
-    /// since rounds may be short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0: no limit.
+    /// since rounds may be short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1.</value>
     public double CheckInsPerSecond { get; set; } = 1;
 
     /// <summary>
     /// Device requests per second per network (IPv4 /24, IPv6 /48), on each silo; many devices of a carrier may share a network. Loopback
-    /// callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0: no limit.
+    /// callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1,000.</value>
     public double NetworkRequestsPerSecond { get; set; } = 1000;
 
-    /// <summary>Check-ins per second across all devices, on each silo. 0: no limit.</summary>
+    /// <summary>Check-ins per second across all devices, on each silo. 0 means no limit.</summary>
     /// <value>The default is 0.</value>
     public double MaxCheckInsPerSecond { get; set; }
 
     /// <summary>
-    /// Maximum size of an update in bytes. An update for a known round is also limited to slightly over twice the size of its weights.
+    /// Maximum size of an update in bytes. An update for a known round is also limited to slightly over twice the size of that round's
+    /// weights.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(1, double.PositiveInfinity)]
@@ -70,8 +73,8 @@ public sealed class DeviceOptions : ICheckedOptions
     public int MaxPartialUpdates { get; set; } = 1000;
 
     /// <summary>
-    /// Maximum quarantined and blocked devices that a gateway tracks, newest first, 8 bytes each. Older ones are denied when their token
-    /// expires. 100 to 10,000,000.
+    /// Maximum quarantined and blocked devices that a gateway keeps in memory, 8 bytes each. The most recent ones are kept; the others are
+    /// denied access only when their tokens expire. 100 to 10,000,000.
     /// </summary>
     /// <value>The default is 100,000.</value>
     [Range(100, 10_000_000)]

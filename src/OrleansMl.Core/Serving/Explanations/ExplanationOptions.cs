@@ -2,31 +2,37 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Explanations;
 
-/// <summary>Cost limits for explanations; section <c>OrleansMl:Explanations</c>.</summary>
+/// <summary>Limits on the computation that requests to explain predictions, such as requests for SHAP values, may cause.</summary>
 public sealed class ExplanationOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "OrleansMl:Explanations";
 
-    /// <summary>Maximum features, elements and patches per row that are masked to explain it.</summary>
+    /// <summary>Maximum features per row that an explanation may mask. Each tensor element or image patch counts as one feature.</summary>
     /// <value>The default is 1,024.</value>
     [Range(1, 1_000_000)]
     public int MaxPlayers { get; set; } = 1_024;
 
     /// <summary>
-    /// Maximum rows evaluated to explain one request. A row takes about 10 µs with a small model, and a thousand times as long with a
-    /// large one.
+    /// Maximum rows that the model may evaluate to explain one request. A row takes about 10 µs with a small model, and a thousand times as
+    /// long with a large one.
     /// </summary>
     /// <value>The default is 20,000.</value>
     [Range(1, 100_000_000)]
     public int MaxEvaluations { get; set; } = 20_000;
 
-    /// <summary>Maximum rows evaluated for one request for sampled SHAP values. Exact SHAP values may take 1,000 times as many steps through trees.</summary>
+    /// <summary>
+    /// Maximum rows that the model may evaluate for one request for sampled SHAP values. For exact SHAP values of tree models, the limit is
+    /// 1,000 times this number, counted in steps through the trees.
+    /// </summary>
     /// <value>The default is 2,000,000.</value>
     [Range(1, 1_000_000_000)]
     public int MaxShapEvaluations { get; set; } = 2_000_000;
 
-    /// <summary>Maximum requests for SHAP values that a silo holds. It computes one at a time, and rejects further ones as overloaded.</summary>
+    /// <summary>
+    /// Maximum requests for SHAP values that are running or waiting on a silo. The silo computes one at a time, and rejects requests beyond
+    /// the limit as overloaded.
+    /// </summary>
     /// <value>The default is 8.</value>
     [Range(1, 1_000)]
     public int MaxShapRequests { get; set; } = 8;

@@ -2,28 +2,30 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Routing;
 
-/// <summary>Caching of models' aliases and serving policies on a silo; section <c>Routing</c>.</summary>
+/// <summary>
+/// How long a silo caches each model's route: the aliases and serving policy that decide which version receives a request.
+/// </summary>
 public sealed class RoutingOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Routing";
 
     /// <summary>
-    /// Seconds for which a model's route is cached. A smaller value detects a moved alias sooner and queries the model's grain more
-    /// often.
+    /// Seconds for which a model's route is cached. With a smaller value, alias changes take effect sooner, but the silo queries the model
+    /// registry more often.
     /// </summary>
     /// <value>The default is 1.</value>
     [Range(0.01, 60)]
     public double RefreshSeconds { get; set; } = 1;
 
-    /// <summary>Seconds for which a model's last known route is used while its grain is unreachable.</summary>
+    /// <summary>Seconds for which a model's last known route is used while the route cannot be refreshed.</summary>
     /// <value>The default is 300.</value>
     [Range(1, 86_400)]
     public double StaleSeconds { get; set; } = 300;
 
     /// <summary>
-    /// Milliseconds that a request waits for the refresh of a route older than twice <see cref="RefreshSeconds"/> before it uses the old
-    /// route.
+    /// Milliseconds that a request waits for a refresh when the cached route is older than twice <c>Routing:RefreshSeconds</c>. After this
+    /// time, the request uses the old route.
     /// </summary>
     /// <value>The default is 250.</value>
     [Range(1, 30_000)]
@@ -35,8 +37,8 @@ public sealed class RoutingOptions
     public int MaxRoutes { get; set; } = 10_000;
 
     /// <summary>
-    /// Seconds that a changed route waits for its new versions to load, while the old route is used. After this time the new route is
-    /// used regardless.
+    /// Maximum seconds for which a silo keeps using a model's old route while the versions of a changed route load. After this time, the
+    /// new route is used even if they are not loaded.
     /// </summary>
     /// <value>The default is 60.</value>
     [Range(0.1, 3_600)]

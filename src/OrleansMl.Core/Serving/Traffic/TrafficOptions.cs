@@ -2,15 +2,18 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
-/// <summary>Statistics and shadow calls for models with a traffic policy; section <c>Traffic</c>.</summary>
+/// <summary>
+/// How often a silo reports request counts for models with a traffic policy, and limits on shadow calls: copies of live requests that are
+/// sent to another version for comparison.
+/// </summary>
 public sealed class TrafficOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Traffic";
 
     /// <summary>
-    /// Seconds between reports of a silo's counters. A killed silo loses the counts since its last report; a smaller value writes model
-    /// state more often.
+    /// Seconds between a silo's reports of its request counts. A killed silo loses the counts since its last report; a smaller value loses
+    /// less, but writes to the database more often.
     /// </summary>
     /// <value>The default is 2.</value>
     [Range(0.1, 3_600)]

@@ -25,14 +25,14 @@ public sealed class JwtIssuerOptions
 
     /// <summary>
     /// URL of the identity provider; its keys are discovered through <c>/.well-known/openid-configuration</c>. Must be https, or http on
-    /// loopback. Set either this or <see cref="KeysFile"/>.
+    /// loopback. Set either this or <c>KeysFile</c>.
     /// </summary>
     public string? Authority { get; set; }
 
     /// <summary>File with the issuer's public keys as a JSON Web Key Set; reloaded like keys from a URL. Default: none.</summary>
     public string? KeysFile { get; set; }
 
-    /// <summary>Required value of the <c>iss</c> claim. Default: <see cref="Authority"/>.</summary>
+    /// <summary>Required value of the <c>iss</c> claim. Default: the value of <c>Authority</c>.</summary>
     public string? Issuer { get; set; }
 
     /// <summary>
@@ -52,12 +52,15 @@ public sealed class JwtIssuerOptions
     /// <value>The default is roles.</value>
     public string RoleClaim { get; set; } = "roles";
 
-    /// <summary>Maps claim values to one or more space-separated roles, each with an optional project (<c>ml-team: reader shop:trainer</c>). Default: the values are role names.</summary>
+    /// <summary>
+    /// Maps claim values to one or more space-separated roles, each with an optional project (<c>ml-team: reader shop:trainer</c>). By
+    /// default, the claim values themselves are used as role names.
+    /// </summary>
     public IDictionary<string, string> Roles { get; set; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// The claim that lists the models a token may access, with <c>*</c> as a wildcard; a token without it may access none. Default: no
-    /// claim, <see cref="Models"/> applies to all tokens.
+    /// The claim that lists the models a token may access, with <c>*</c> as a wildcard. A token without this claim may access no model. By
+    /// default, no claim is read, and the issuer's <c>Models</c> list applies to all tokens.
     /// </summary>
     public string? ModelsClaim { get; set; }
 

@@ -32,8 +32,8 @@ public sealed class JwtOptions : ICheckedOptions
     public double RetrySeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which cached keys are trusted while reloading fails; the issuer's tokens then get 503. More than
-    /// <see cref="RefreshSeconds"/>, at most 604,800.
+    /// Seconds for which an issuer's cached keys are trusted while they cannot be reloaded. After this time, requests with the issuer's
+    /// tokens get 503. Must be more than <c>Security:Jwt:RefreshSeconds</c> and at most 604,800.
     /// </summary>
     /// <value>The default is 3,600.</value>
     [Range(0, 604_800)]
