@@ -15,9 +15,6 @@ using OrleansMl.Gateway.Labeling;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
 using OrleansMl.Gateway.Mlflow;
-using OrleansMl.Gateway.Mlflow.Evaluation;
-using OrleansMl.Gateway.Mlflow.GraphQl;
-using OrleansMl.Gateway.Mlflow.Registry;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Projects;
@@ -58,7 +55,6 @@ public static class GatewayEndpoints
         ModelEndpoints.Map(app);
         ReviewEndpoints.Map(app);
         ReportEndpoints.Map(app);
-        RegistryEndpoints.Map(app);
         ServingPolicyEndpoints.Map(app);
         TrafficEndpoints.Map(app);
         PipelineEndpoints.Map(app);
@@ -68,13 +64,6 @@ public static class GatewayEndpoints
         WorkEndpoints.Map(app);
         CodeEndpoints.Map(app);
         LineageEndpoints.Map(app);
-        MlflowExperimentEndpoints.Map(app);
-        MlflowRunEndpoints.Map(app);
-        MlflowLoggingEndpoints.Map(app);
-        MlflowMetricEndpoints.Map(app);
-        EvaluationDatasetEndpoints.Map(app);
-        ScorerEndpoints.Map(app);
-        GraphQlEndpoint.Map(app);
         DeviceEndpoints.Map(app);
         DeviceGrpcService.MapProto(app);
         FederatedJobEndpoints.Map(app);
@@ -96,6 +85,7 @@ public static class GatewayEndpoints
 
         var deferred = app.Services.GetRequiredService<DeferredRoutes>();
         deferred.Add(IsGrpc, MapGrpc);
+        deferred.Add(MlflowEndpoints.IsForMlflow, MlflowEndpoints.Map);
         deferred.Add(IsApiReference, MapApiReference);
         return app;
     }

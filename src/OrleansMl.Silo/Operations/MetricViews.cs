@@ -4,22 +4,37 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Silo.Operations;
 
-/// <summary>How finely each metric is kept. The exporters' own buckets are made for milliseconds, and most of ours are seconds.</summary>
+/// <summary>Sets each metric's buckets and series limit. The exporters' default buckets suit milliseconds, but most of our metrics are in seconds.</summary>
 internal sealed class MetricViews(TelemetryOptions options)
 {
-    // For times of the frameworks, which have many series each: within a quarter, at a sixth of the lines.
+    // The frameworks' durations have many series each. These buckets are accurate to 25% and need a sixth of the lines.
     private const int CoarsePerDecade = 5;
 
-    // Times with a series for each model begin where a request by network does.
+    // OpenTelemetry allocates a metric's series in advance, 180 KB for its default of 2,000, and the frameworks have over 100 metrics.
+    private const int FrameworkSeries = 300;
+
+    /// <summary>The prefixes of the frameworks' metrics that have series per route or per silo, and so keep the default limit.</summary>
+    private static readonly string[] WithManySeries =
+    [
+        "aspnetcore.components.",
+        "http.server.",
+        "orleans-messaging-pings-",
+        "orleans-messaging-received-messages-size",
+        "orleans-messaging-sent-messages-size",
+    ];
+
+    // Per-model durations start at 10 µs, because no network request is faster.
     private readonly double[] _requests = DurationBuckets.Between(-5, 2, options.BucketsPerDecade);
     private readonly double[] _seconds = DurationBuckets.Between(-6, 4, options.BucketsPerDecade);
     private readonly double[] _coarseSeconds = DurationBuckets.Between(-5, 3, CoarsePerDecade);
     private readonly double[] _coarseMilliseconds = DurationBuckets.Between(-2, 6, CoarsePerDecade);
 
-    /// <summary>What an instrument's stream is; null: the exporter's default.</summary>
-    public MetricStreamConfiguration? Of(Instrument instrument)
+    /// <summary>Returns the configuration of an instrument's stream.</summary>
+    public MetricStreamConfiguration Of(Instrument instrument)
     {
         var isOurs = instrument.Meter.Name.StartsWith("OrleansMl.", StringComparison.Ordinal);
+        int? series = isOurs || HasManySeries(instrument) ? null : FrameworkSeries;
+
         return instrument switch
         {
             { Name: "oml.gateway.inference.duration" } => Buckets(
@@ -28,18 +43,22 @@ internal sealed class MetricViews(TelemetryOptions options)
             ),
             { Name: "oml.serving.batch.closed" or "oml.serving.batch.size" } =>
                 new MetricStreamConfiguration { CardinalityLimit = options.MaxModelSeries },
-            Histogram<double> { Unit: "s" } => Buckets(isOurs ? _seconds : _coarseSeconds),
+            Histogram<double> { Unit: "s" } => Buckets(isOurs ? _seconds : _coarseSeconds, series),
             Histogram<double> { Unit: "ms" } or Histogram<long> { Unit: "ms" } => Buckets(
-                _coarseMilliseconds
+                _coarseMilliseconds,
+                series
             ),
-            _ => null,
+            _ => new MetricStreamConfiguration { CardinalityLimit = series },
         };
     }
 
-    private static ExplicitBucketHistogramConfiguration Buckets(
-        double[] bounds,
-        int? series = null
-    ) =>
+    private static bool HasManySeries(Instrument instrument) =>
+        Array.Exists(
+            WithManySeries,
+            prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal)
+        );
+
+    private static ExplicitBucketHistogramConfiguration Buckets(double[] bounds, int? series) =>
         new()
         {
             Boundaries = bounds,

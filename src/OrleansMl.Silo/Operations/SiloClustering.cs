@@ -13,6 +13,11 @@ namespace OrleansMl.Silo.Operations;
 internal static class SiloClustering
 {
     private const string AdoNetStorage = "ado-net";
+
+    // Orleans allocates this cache at startup, and scans it whenever a silo joins or leaves. Its default of a million entries takes
+    // 19 MB. A grain that is not in the cache costs one directory lookup.
+    private const int CachedGrainLocations = 100_000;
+
     private static readonly TimeSpan OpenConnectionTimeout = TimeSpan.FromSeconds(2);
 
     // Each silo tells each other one; what it says only chooses between silos for new grains.
@@ -32,6 +37,9 @@ internal static class SiloClustering
         silo.Configure<Orleans.Configuration.SiloOptions>(named => named.SiloName = options.Name);
         silo.Configure<DeploymentLoadPublisherOptions>(load =>
             load.DeploymentLoadPublisherRefreshTime = LoadPeriod
+        );
+        silo.Configure<GrainDirectoryOptions>(directory =>
+            directory.CacheSize = CachedGrainLocations
         );
         if (options.Kubernetes)
         {

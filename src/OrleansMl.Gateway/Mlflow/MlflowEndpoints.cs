@@ -1,0 +1,50 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using OrleansMl.Gateway.Mlflow.Artifacts;
+using OrleansMl.Gateway.Mlflow.Evaluation;
+using OrleansMl.Gateway.Mlflow.GraphQl;
+using OrleansMl.Gateway.Mlflow.LoggedModels;
+using OrleansMl.Gateway.Mlflow.Registry;
+
+namespace OrleansMl.Gateway.Mlflow;
+
+/// <summary>Maps all routes of MLflow's API.</summary>
+internal static class MlflowEndpoints
+{
+    /// <summary>Every route is below one of these paths.</summary>
+    private static readonly PathString[] Roots =
+    [
+        "/api/2.0",
+        "/api/3.0",
+        "/get-artifact",
+        "/graphql",
+        "/model-versions",
+    ];
+
+    /// <summary>Whether a request may need one of the routes.</summary>
+    public static bool IsForMlflow(HttpRequest request)
+    {
+        foreach (var root in Roots)
+        {
+            if (request.Path.StartsWithSegments(root, StringComparison.OrdinalIgnoreCase))
+                return true;
+        }
+        return false;
+    }
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        MlflowExperimentEndpoints.Map(routes);
+        MlflowRunEndpoints.Map(routes);
+        MlflowLoggingEndpoints.Map(routes);
+        MlflowMetricEndpoints.Map(routes);
+        EvaluationDatasetEndpoints.Map(routes);
+        ScorerEndpoints.Map(routes);
+        GraphQlEndpoint.Map(routes);
+        ArtifactEndpoints.Map(routes);
+        LoggedModelEndpoints.Map(routes);
+        RegisteredModelEndpoints.Map(routes);
+        ModelVersionEndpoints.Map(routes);
+        AliasEndpoints.Map(routes);
+    }
+}
