@@ -74,12 +74,9 @@ internal sealed class EvaluationReport
             var example in source.PredictAsync(client, signature, output, session.Stopping)
         )
             tally.Add(example);
-        // Only an imported model's columns may be matched by anything but their names.
-        if (signature.Inputs.Any(input => input.Dimensions is not null))
-        {
-            foreach (var sentence in source.Reading)
-                session.Note(sentence);
-        }
+        foreach (var sentence in source.Reading)
+            session.Note(sentence);
+
         if (tally.Examples == 0)
             throw new InvalidInputException(
                 $"there are no examples to score in {source}{(source.FirstReason is { } reason ? $": {reason}" : tally.WithoutTruth > 0 ? $": no row has a valid ground-truth value in '{target ?? output.Column}'" : "")}."

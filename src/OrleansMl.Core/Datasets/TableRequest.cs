@@ -14,6 +14,9 @@ public sealed record TableRequest
     /// <summary>What the caller decides about the file's form.</summary>
     public TableOptions Options { get; init; } = new();
 
+    /// <summary>The missing-value words of an earlier import, which apply in addition to those in <see cref="Options"/>.</summary>
+    public TableOptions? Inherited { get; init; }
+
     /// <summary>Names that the file's columns may have, as a model's signature knows them: they tell the line of names from a row.</summary>
     public IReadOnlyList<string> ExpectedNames { get; init; } = [];
 }

@@ -152,7 +152,7 @@ public sealed class ModelInput
             case TensorDatatypes.Bytes:
                 Span<byte> text = stackalloc byte[ElementBytes];
                 return Utf8Formatter.TryFormat(value, text, out var length)
-                    && TryWriteText(text[..length], target, out written);
+                    && TryWrite(text[..length], target, out written);
             default:
                 return false;
         }
@@ -189,7 +189,7 @@ public sealed class ModelInput
             )
             && IsWhole(value)
             ? TryWrite((long)value, target, out written)
-            : TryWriteText(number, target, out written);
+            : TryWrite(number, target, out written);
     }
 
     /// <summary>Writes a value that was read as text. False: it is none of the input's.</summary>
@@ -252,7 +252,7 @@ public sealed class ModelInput
             && TryWrite(truth ? 1L : 0L, target, out written);
     }
 
-    // Spaces around a category, and 204.0 where training saw 204, are how a file was written, not another value.
+    // Spaces around a category, 204.0 for 204 and TRUE for a boolean's true are other spellings of a known value.
     private ReadOnlySpan<byte> Known(ReadOnlySpan<byte> text)
     {
         if (_known!.Contains(text))
@@ -267,6 +267,13 @@ public sealed class ModelInput
             && _known.Contains(trimmed[..point])
         )
             return trimmed[..point];
+        if (
+            Signature.Kind is ColumnKind.Boolean
+            && trimmed.Length <= ElementBytes
+            && BooleanText.Read(Encoding.UTF8.GetString(trimmed)) is { } truth
+            && _known.Truth(truth) is { } spelling
+        )
+            return spelling;
         return text;
     }
 

@@ -65,6 +65,13 @@ internal static class InputPlanner
         };
     }
 
+    /// <summary>Whether a number column holds one value or none, such as a flag of 1 or blank, and a different constant fills the gaps.</summary>
+    public static bool VariesOnlyByFill(InputFeatureConfig input, PlannedColumn column) =>
+        input.Preprocessing is NumberPreprocessing { Missing: MissingValueKind.Constant } rule
+        && column.Train is { Missing: > 0, Minimum: { } value }
+        && value == column.Train.Maximum
+        && value != rule.Fill;
+
     private static NumberTransform? Number(InputFeatureConfig input, PlannedColumn column)
     {
         var scaling = Scaling.Of(column.Train, input.Preprocessing.Scaling);
@@ -74,6 +81,9 @@ internal static class InputPlanner
         var fill = isConstant
             ? ((NumberPreprocessing)input.Preprocessing).Fill
             : column.Train.Mean ?? 0;
+        if (VariesOnlyByFill(input, column))
+            scaling = new Scaling(fill, Math.Abs(column.Train.Minimum!.Value - fill));
+
         var datatype = DatatypeOf(column);
         return new NumberTransform(
             fill,

@@ -30,8 +30,10 @@ internal static class PlanNotes
         }
         var constant = config
             .Inputs.Where(input =>
-                columns.Peek(input.Column)?.Train is { Minimum: { } least, Maximum: { } most }
+                columns.Peek(input.Column)
+                    is { Train: { Minimum: { } least, Maximum: { } most } } column
                 && least == most
+                && !InputPlanner.VariesOnlyByFill(input, column)
                 && input.Type is FeatureType.Number or FeatureType.Date
             )
             .Select(input => $"'{input.Column}'")

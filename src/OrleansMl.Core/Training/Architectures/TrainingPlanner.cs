@@ -146,10 +146,11 @@ public static class TrainingPlanner
                         start?.Input(input.Name)
                     )
             )
-            .Select(input =>
-                input is null || trees is null
-                    ? input
-                    : TreeInputs.Of(input, start?.Input(input.Name))
+            .Select(
+                (input, i) =>
+                    input is null || trees is null
+                        ? input
+                        : TreeInputs.Of(input, config.Inputs[i], start?.Input(input.Name))
             )
             .ToList();
         var combiner = new LayerStack(inputs.Sum(i => (long)(i?.Width ?? 1)), "combiner", reading);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -11,13 +12,11 @@ internal static class TreeInputs
 {
     /// <summary>The input without layers.</summary>
     /// <param name="input">As a network gets it.</param>
-    /// <param name="then">The same input of the trees that the training goes on from, or null.</param>
-    public static InputPlan Of(InputPlan input, InputPlan? then)
+    /// <param name="config">Its configuration.</param>
+    /// <param name="then">The same input of a warm start's trees, or null.</param>
+    public static InputPlan Of(InputPlan input, InputFeatureConfig config, InputPlan? then)
     {
-        // Trees that saw no missing value in a column would treat one as 0.
-        var fill = input is { Transform: NumberTransform, ImputedValue: { } imputed }
-            ? double.Parse(imputed, CultureInfo.InvariantCulture)
-            : double.NaN;
+        var fill = FillOf(input, config, then);
         InputTransform transform = input.Transform switch
         {
             NumberTransform { IsSingle: true } number
@@ -48,5 +47,22 @@ internal static class TreeInputs
                 _ => 1,
             },
         };
+    }
+
+    /// <summary>Returns the number that replaces a missing one; NaN if the trees handle missing values themselves.</summary>
+    private static double FillOf(InputPlan input, InputFeatureConfig config, InputPlan? then)
+    {
+        if (input.Transform is not NumberTransform number)
+            return double.NaN;
+
+        // Trees that saw no missing value in a column would treat one as 0. That includes the trees that a warm start inherits.
+        if (then?.Transform is NumberTransform earlier && !double.IsNaN(earlier.Fill))
+            return earlier.Fill;
+        if (input.ImputedValue is { } imputed)
+            return double.Parse(imputed, CultureInfo.InvariantCulture);
+
+        return then is null && config.Preprocessing.Missing is MissingValueKind.Constant
+            ? number.Fill
+            : double.NaN;
     }
 }

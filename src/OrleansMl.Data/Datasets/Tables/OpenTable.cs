@@ -17,7 +17,7 @@ internal sealed class OpenTable : ITable
         _table = new TextTable(
             [request.File],
             request.Options,
-            before: null,
+            before: request.Inherited,
             request.ExpectedNames,
             isWhole: true,
             limits

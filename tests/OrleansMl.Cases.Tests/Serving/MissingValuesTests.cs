@@ -1,0 +1,128 @@
+namespace OrleansMl.Cases.Tests.Serving;
+
+/// <summary>A missing value means the same when a model is trained and when it is scored.</summary>
+public sealed class MissingValuesTests(CasesSilo silo)
+{
+    [Fact]
+    public async Task A_boolean_column_with_blanks_is_scored_in_every_spelling()
+    {
+        string[] members = ["True", "False", ""];
+        var file = await ImportAsync(
+            "blank-flags",
+            "member,y",
+            row => $"{members[row % 3]},{10.5 * (row % 3)}"
+        );
+        await TrainAsync("blank-flags", "input_features: all, model_type: trees");
+
+        Assert.InRange(await ErrorAsync("blank-flags", file), 0, 0.5);
+        foreach (var spelling in new[] { "true", "TRUE", "yes", "1" })
+            Assert.Equal(0, await PredictAsync("blank-flags", $"member={spelling}"), 0.5);
+        Assert.Equal(10.5, await PredictAsync("blank-flags", "member=0"), 0.5);
+    }
+
+    [Fact]
+    public async Task A_file_is_read_with_the_missing_value_markers_of_the_training_data()
+    {
+        var file = await ImportAsync(
+            "markers",
+            "x,y",
+            row => row % 10 == 0 ? "-999,150.5" : $"{row},{row + 0.5}",
+            "--missing=-999"
+        );
+        await TrainAsync("markers", "input_features: all");
+
+        Assert.InRange(await ErrorAsync("markers", file), 0, 5);
+        var scored = (await silo.Oml("evaluate", "markers", file)).Done();
+        Assert.Contains("'-999' means a missing value", scored.Error);
+    }
+
+    [Theory]
+    [InlineData("linear")]
+    [InlineData("trees")]
+    public async Task A_constant_fill_is_the_same_as_sending_that_number(string kind)
+    {
+        var name = $"fill-{kind}";
+        await ImportAsync(name, "promo,y", row => row % 2 == 0 ? "3,20.5" : ",10.5");
+        await TrainAsync(
+            name,
+            "input_features: [{ name: promo, type: number, preprocessing: { missing: constant, fill: 7 } }]"
+                + (kind == "trees" ? ", model_type: trees" : "")
+        );
+
+        Assert.Equal(20.5, await PredictAsync(name, "promo=3"), 0.5);
+        Assert.Equal(10.5, await PredictAsync(name, "promo=7"), 0.5);
+        Assert.Equal(10.5, await PredictAsync(name, "promo="), 0.5);
+    }
+
+    [Fact]
+    public async Task Warm_started_trees_keep_imputing_the_mean_after_the_first_missing_values_arrive()
+    {
+        const string Trees = "input_features: all, model_type: trees";
+        await ImportAsync("late-blanks", "income,y", row => $"{1000 + row},{row + 0.5}");
+        await TrainAsync("late-blanks", Trees);
+
+        await ImportAsync(
+            "late-blanks",
+            "income,y",
+            row => row < 3 ? $",{150.5 + row}" : $"{1000 + row},{row + 0.5}"
+        );
+        await TrainAsync(
+            "late-blanks",
+            $"{Trees}, start_from: late-blanks@1, trees: {{ num_iterations: 2 }}"
+        );
+
+        Assert.Equal(150, await PredictAsync("late-blanks", "income="), 20.0);
+    }
+
+    private async Task<string> ImportAsync(
+        string name,
+        string header,
+        Func<int, string> line,
+        params string[] options
+    )
+    {
+        var file = silo.Scratch($"{name}.csv");
+        await File.WriteAllLinesAsync(
+            file,
+            [header, .. Enumerable.Range(0, 300).Select(line)],
+            TestContext.Current.CancellationToken
+        );
+        (
+            await silo.Oml([
+                "dataset",
+                "import",
+                name,
+                file,
+                "--validation=0",
+                "--test=0",
+                .. options,
+            ])
+        ).Done();
+        return file;
+    }
+
+    private async Task TrainAsync(string name, string keys)
+    {
+        var file = silo.Scratch($"{name}.yaml");
+        await File.WriteAllTextAsync(
+            file,
+            $"{{ model: {name}, dataset: {name}, output_features: [{{ name: y, type: number }}], {keys} }}",
+            TestContext.Current.CancellationToken
+        );
+        (await silo.Oml("train", file, "--follow")).Done();
+    }
+
+    private async Task<double> ErrorAsync(string model, string file) =>
+        (await silo.Oml("evaluate", model, file, "--json"))
+            .Done()
+            .Json.GetProperty("metrics")
+            .GetProperty("mae")
+            .GetDouble();
+
+    private async Task<double> PredictAsync(string model, string cell) =>
+        (await silo.Oml("predict", model, "--json", "--row", cell))
+            .Done()
+            .Json.GetProperty("predictions")[0]
+            .GetProperty("value")
+            .GetDouble();
+}
