@@ -22,6 +22,9 @@ internal static class SearchFolds
     /// <summary>With fewer rows outside the most frequent class, a single fold has too few of them to compare trials.</summary>
     private const long FewMinorityRows = 50;
 
+    /// <summary>A group with more of the rows than this fills over a quarter of one fold of five, so that fold is not representative.</summary>
+    private const double LargeGroupFraction = 0.05;
+
     /// <summary>Up to this budget, even small tables get five folds.</summary>
     private static readonly TimeSpan ShortBudget = TimeSpan.FromMinutes(1);
 
@@ -29,7 +32,7 @@ internal static class SearchFolds
     /// <param name="ask">The search.</param>
     /// <param name="dataset">Its rows.</param>
     /// <param name="cost">The cost of the default models, which a short budget saves folds for; null if the models are others.</param>
-    /// <param name="target">The column to predict, whose rare classes and missing values limit the folds; null to ignore it.</param>
+    /// <param name="target">The column to predict, whose rare classes and missing values limit the folds; null to ignore it and the group sizes.</param>
     public static CrossValidationConfig For(
         SearchDocument ask,
         DatasetManifest dataset,
@@ -37,7 +40,8 @@ internal static class SearchFolds
         string? target = null
     )
     {
-        var rows = DefaultSpaces.LearntRows(dataset);
+        var targets = StatisticsOf(dataset, target);
+        var rows = CountLabeledRows(dataset, target);
         var (time, group) = (ask.Time ?? dataset.Splits.Time, ask.Group ?? dataset.Splits.Group);
         var isLarge =
             rows >= Math.Max(FewRows, Math.Min(ManyRows, RowsPerSecond * ask.Budget.TotalSeconds));
@@ -56,13 +60,14 @@ internal static class SearchFolds
             _ => 5,
         };
 
-        var targets = StatisticsOf(dataset, target);
         var values = (group ?? time) is { } column ? CountValues(dataset, column) : null;
         if (values is { } all)
         {
             // Entire groups or periods may be unlabeled, such as the latest month. The statistics cannot tell, so assume it.
-            var unlabeled = targets.Sum(split => split.Missing) / (double)Math.Max(1, rows);
-            values = all - Math.Min(all / 2, (int)Math.Ceiling(all * unlabeled));
+            var share =
+                targets.Sum(split => split.Missing)
+                / (double)Math.Max(1, DefaultSpaces.LearntRows(dataset));
+            values = all - Math.Min(all / 2, (int)Math.Ceiling(all * share));
         }
 
         // Folds by time need one more block, which is only trained on.
@@ -71,10 +76,13 @@ internal static class SearchFolds
 
         // The earliest folds train on too few rows to represent the final model.
         int? tried = time is null ? null : (folds + 1) / 2;
+        var needsAllFolds =
+            HasFewMinorityRows(targets)
+            || (target is not null && time is null && HasLargeGroup(StatisticsOf(dataset, group)));
         return new CrossValidationConfig
         {
             Folds = folds,
-            Tried = isLarge && !HasFewMinorityRows(targets) ? 1 : tried,
+            Tried = isLarge && !needsAllFolds ? 1 : tried,
             Time = ask.Time,
             Group = ask.Group,
         };
@@ -97,6 +105,11 @@ internal static class SearchFolds
     public static string Quote(string text) =>
         DocumentWriter.Flow(new ScalarNode(1, 1, text, Quoted: true));
 
+    /// <summary>Counts the rows outside the test split that have a value in the target column.</summary>
+    public static long CountLabeledRows(DatasetManifest dataset, string? target) =>
+        DefaultSpaces.LearntRows(dataset)
+        - StatisticsOf(dataset, target).Sum(split => split.Missing);
+
     /// <summary>Counts a column's distinct values outside the test split; null if the statistics do not list them all.</summary>
     public static int? CountValues(DatasetManifest dataset, string column)
     {
@@ -116,6 +129,13 @@ internal static class SearchFolds
             .ToList();
         return classes.Count > 1 && classes.Sum() - classes.Max() < FewMinorityRows;
     }
+
+    // The largest group always goes to the first fold, which is the only one that a quick search scores.
+    private static bool HasLargeGroup(List<ColumnStatistics> group) =>
+        group
+            .SelectMany(split => split.Values)
+            .GroupBy(value => value.Value, (_, values) => values.Sum(value => value.Count))
+            .Any(rows => rows > LargeGroupFraction * group.Sum(split => split.Count));
 
     /// <summary>Returns a column's statistics in each split except the test split.</summary>
     private static List<ColumnStatistics> StatisticsOf(DatasetManifest dataset, string? column) =>

@@ -60,8 +60,9 @@ public static class SearchSubject
         var spaces = SpacesOf(ask, dataset, model, isAnytime: isAnytime);
         // What can't be trained is said before anything waits for it.
         var config = ConfigOf(spaces[0].Space);
-        SearchThreshold.Check(ask, TrainingPlanner.Plan(config, dataset).Model);
-        var known = MetricNames.For([.. config.Outputs.Select(o => (o.Name, o.Type))]);
+        var plan = TrainingPlanner.Plan(config, dataset).Model;
+        SearchThreshold.Check(ask, plan);
+        var known = MetricNames.For(config);
         foreach (var metric in ask.Optimize.Where(metric => !known.Contains(metric)))
             throw new InvalidInputException(
                 $"search: in the setting 'optimize', '{metric}' is not a metric of the model's outputs{NearestName.Hint(metric, known)}"
@@ -82,8 +83,16 @@ public static class SearchSubject
             Parallel = ask.Parallel ?? slots,
             IsValidatedByTime = (config.CrossValidation?.Time ?? dataset.Splits.Time) is not null,
             HasNumbers = config.Outputs[0].Type is FeatureType.Number,
+            Notes = ask.Training is null ? [.. NoteIntegerClasses(plan)] : [],
         };
     }
+
+    private static IEnumerable<string> NoteIntegerClasses(ModelPlan plan) =>
+        plan
+            .Heads.Where(head => head is { IntegerClasses: true, Classes.Count: > 2 })
+            .Select(head =>
+                $"The target '{head.Column}' has only {head.Classes.Count} distinct integers, so the search treats them as classes. For regression, optimize the metric {MetricNames.Prefix(head.Name, plan.Heads.Count)}{MetricNames.RootMeanSquaredError}."
+            );
 
     /// <summary>What is tried.</summary>
     /// <param name="ask">What was asked for.</param>

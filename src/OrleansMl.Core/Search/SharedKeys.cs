@@ -4,6 +4,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
 
@@ -21,7 +22,7 @@ internal sealed class SharedKeys
     {
         (_ask, _dataset, _model) = (ask, dataset, model);
         _time = ask.Time ?? dataset.Splits.Time;
-        Outputs = [.. TargetChooser.Choose(dataset, ask.Targets, findsTags: true)];
+        Outputs = ChooseOutputs(ask, dataset);
 
         // Every validated group is new to the model, so its identifier can only be memorized.
         _except =
@@ -40,6 +41,8 @@ internal sealed class SharedKeys
                 .Where(choice => choice.Type is not null),
         ];
         Cost = TableCost.Of(dataset, Outputs, _inputs);
+        if (isAnytime)
+            Cost = Cost with { Rows = SearchFolds.CountLabeledRows(dataset, Outputs[0].Column) };
         Folds = isAnytime
             ? SearchFolds.For(ask, dataset, Cost, Outputs[0].Column)
             : SearchFolds.For(ask, dataset);
@@ -73,6 +76,36 @@ internal sealed class SharedKeys
         lines.Add($"output_features: [{string.Join(", ", Outputs.Select(Write))}]");
         lines.Add($"cross_validation: {SearchFolds.Write(Folds)}");
         return string.Join('\n', lines) + '\n';
+    }
+
+    /// <summary>An integer target with few values is a category, unless the search optimizes a regression metric for it.</summary>
+    private static List<(string Column, string Name, FeatureType Type)> ChooseOutputs(
+        SearchDocument ask,
+        DatasetManifest dataset
+    )
+    {
+        var outputs = TargetChooser.Choose(dataset, ask.Targets, findsTags: true);
+        return
+        [
+            .. outputs.Select(output =>
+                IsInteger(output.Column) && HasRegressionMetric(output.Name)
+                    ? output with
+                    {
+                        Type = FeatureType.Number,
+                    }
+                    : output
+            ),
+        ];
+
+        bool IsInteger(string name) =>
+            dataset.Schema.Any(column => column.Name == name && column.Kind is ColumnKind.Integer);
+
+        bool HasRegressionMetric(string name) =>
+            MetricNames
+                .Of(FeatureType.Number)
+                .Any(metric =>
+                    ask.Optimize.Contains(MetricNames.Prefix(name, outputs.Count) + metric)
+                );
     }
 
     private string WriteInputs(List<string> except)

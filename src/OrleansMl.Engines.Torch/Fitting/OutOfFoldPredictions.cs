@@ -75,28 +75,23 @@ internal sealed class OutOfFoldPredictions
         return tuned;
     }
 
-    /// <summary>The scores of the first parts: their means, and how far they lie apart.</summary>
+    /// <summary>Returns the mean and standard deviation of the first folds' scores. The baseline is averaged in the same way.</summary>
     public Evaluation ToEvaluation(int folds, bool withIntervals)
     {
         var all = new ModelMetrics(_heads, _baselines);
-        var each = new List<IReadOnlyDictionary<string, double>>();
+        List<IReadOnlyDictionary<string, double>> each = [];
+        List<IReadOnlyDictionary<string, double>> baselines = [];
         for (var fold = 0; fold < folds; fold++)
         {
-            AddTo(fold, all);
-            each.Add(ScoresOf(fold));
+            var metrics = new ModelMetrics(_heads, _baselines);
+            AddTo(fold, all, metrics);
+            each.Add(metrics.Compute());
+            baselines.Add(metrics.ComputeBaseline());
         }
-        var means = new Dictionary<string, double>();
-        var spread = new Dictionary<string, double>();
-        foreach (var metric in each.SelectMany(scores => scores.Keys).Distinct())
-        {
-            double[] values =
-            [
-                .. each.Where(scores => scores.ContainsKey(metric))
-                    .Select(scores => scores[metric]),
-            ];
-            means[metric] = values.Average();
-            spread[metric] = StandardDeviation(values);
-        }
+
+        var means = Summarize(each, values => values.Average());
+        var spread = Summarize(each, StandardDeviation);
+        var baseline = Summarize(baselines, values => values.Average());
 
         var pooled = all.ToEvaluation(Split);
         foreach (var (head, metric) in MetricsToPool(pooled, folds))
@@ -104,9 +99,11 @@ internal sealed class OutOfFoldPredictions
             var mixed = each.Where((_, fold) => !HasOneClass(head, _folds.HeldOut(fold)));
             means[metric] = pooled.Metrics[metric];
             spread[metric] = StandardDeviation([.. mixed.Select(scores => scores[metric])]);
+            if (pooled.Baseline.TryGetValue(metric, out var score))
+                baseline[metric] = score;
         }
 
-        var evaluation = pooled with { Metrics = means, Spread = spread };
+        var evaluation = pooled with { Metrics = means, Spread = spread, Baseline = baseline };
         if (!withIntervals)
             return evaluation;
 
@@ -189,6 +186,15 @@ internal sealed class OutOfFoldPredictions
         where pooled.Metrics.ContainsKey(metric)
         select (head, metric);
 
+    private static Dictionary<string, double> Summarize(
+        List<IReadOnlyDictionary<string, double>> folds,
+        Func<double[], double> statistic
+    ) =>
+        folds
+            .SelectMany(scores => scores)
+            .GroupBy(score => score.Key, score => score.Value)
+            .ToDictionary(metric => metric.Key, metric => statistic([.. metric]));
+
     private static double StandardDeviation(double[] values)
     {
         if (values.Length < 2)
@@ -213,7 +219,7 @@ internal sealed class OutOfFoldPredictions
             _ => false,
         };
 
-    private void AddTo(int fold, ModelMetrics metrics)
+    private void AddTo(int fold, params ModelMetrics[] metrics)
     {
         var rows = _folds.HeldOut(fold);
         PredictionScorer.Add(
@@ -221,7 +227,7 @@ internal sealed class OutOfFoldPredictions
             [.. _heads.Select((head, i) => Answers(head, _values[i], rows))],
             _table.Take(rows),
             0,
-            [metrics]
+            metrics
         );
     }
 

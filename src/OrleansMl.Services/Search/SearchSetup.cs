@@ -58,7 +58,7 @@ public sealed class SearchSetup(
         );
         var dataset = data.AsSource();
         var time = await detection.FindAsync(ask, dataset, cancellationToken);
-        var state = SearchSubject.Begin(
+        var begun = SearchSubject.Begin(
             ask with
             {
                 Time = time?.Column ?? ask.Time,
@@ -66,14 +66,16 @@ public sealed class SearchSetup(
             dataset,
             slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
             isAnytime: await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
-        ) with
+        );
+        var state = begun with
         {
             TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
             DetectedTime = time?.Column,
             Notes = time is null
-                ? []
+                ? begun.Notes
                 :
                 [
+                    .. begun.Notes,
                     $"The search's trials are cross-validated by time, because '{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}). Random folds would overstate how well the model predicts later rows.",
                 ],
         };

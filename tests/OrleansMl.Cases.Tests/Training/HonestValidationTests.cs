@@ -45,6 +45,47 @@ public sealed class HonestValidationTests(CasesSilo silo)
     }
 
     [Fact]
+    public async Task An_outlier_does_not_make_a_useless_model_look_better_than_the_baseline()
+    {
+        var file = silo.Scratch("outlier.csv");
+        await File.WriteAllLinesAsync(
+            file,
+            [
+                "x,y",
+                .. Enumerable.Range(0, 100).Select(row => $"{row},{(row == 50 ? 1000.5 : 0.5)}"),
+            ],
+            TestContext.Current.CancellationToken
+        );
+        await OmlAsync("dataset", "import", "outlier", file, "--validation", "0", "--test", "0");
+
+        var run = await TrainAsync(
+            "outlier",
+            "{ model: outlier, dataset: outlier, input_features: all, output_features: [{ name: y, type: number }], cross_validation: 10 }"
+        );
+
+        // The mean, 10.5, misses nine folds by 10 and the outlier's fold by √((9 × 10² + 990²) / 10).
+        var scores = run.Evaluations.Single(e => e.Split == "cross_validation");
+        Assert.Equal(40.32, scores.Baseline["rmse"], 0.01);
+        Assert.True(scores.Metrics["rmse"] > scores.Baseline["rmse"]);
+    }
+
+    [Fact]
+    public async Task A_search_can_optimize_the_pinball_loss_of_a_quantile()
+    {
+        var state = await SearchAsync(
+            "quantile-walk",
+            "{ optimize: [pinball], trials: 2, training: { model: quantile-walk, dataset: quantile-walk, input_features: all, output_features: [{ name: price, type: number, loss: { type: quantile, quantile: 0.9 } }], model_type: trees, trees: { num_iterations: { from: 2, to: 40 } } } }",
+            RandomWalk
+        );
+
+        Assert.Equal(
+            state.Trials.Min(trial => trial.Metrics["pinball"]),
+            state.Scores["pinball"],
+            1e-6
+        );
+    }
+
+    [Fact]
     public async Task Auto_validates_a_random_walk_by_time_and_says_so()
     {
         var state = await SearchAsync(

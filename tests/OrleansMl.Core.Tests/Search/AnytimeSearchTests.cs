@@ -50,6 +50,66 @@ public sealed class AnytimeSearchTests
         Assert.Equal(tried, SearchFolds.For(Search, table, target: "y").Tried);
     }
 
+    [Theory]
+    [InlineData(500, 1)]
+    [InlineData(12_000, null)]
+    public void A_large_table_is_scored_on_one_fold_unless_one_group_would_dominate_it(
+        long largest,
+        int? tried
+    )
+    {
+        var sites = Manifests.Values(
+            "site",
+            ColumnKind.Text,
+            [
+                ("largest", largest),
+                .. Enumerable.Range(0, 50).Select(i => ($"site {i}", (20_000 - largest) / 50)),
+            ]
+        );
+        var table = Manifests.Of("sites", 20_000, 0, sites, Manifests.Number("y"));
+
+        Assert.Equal(
+            tried,
+            SearchFolds.For(Search with { Group = "site" }, table, target: "y").Tried
+        );
+    }
+
+    [Theory]
+    [InlineData(200, 10)]
+    [InlineData(15, 3)]
+    public void Only_labeled_rows_decide_the_folds(long labeled, int folds)
+    {
+        var target = Manifests.Number("y", missing: 20_000 - labeled);
+        var table = Manifests.Of("sparse", 20_000, 0, Manifests.Number("x"), target);
+
+        var config = SearchFolds.For(Search, table, target: "y");
+
+        Assert.Equal((folds, null), (config.Folds, config.Tried));
+    }
+
+    [Fact]
+    public void A_target_of_few_integers_is_classified_with_a_note_unless_the_metric_is_for_regression()
+    {
+        var (column, counts) = Manifests.Values(
+            "units",
+            ColumnKind.Integer,
+            ("0", 700),
+            ("1", 200),
+            ("2", 100)
+        );
+        var units = counts with { Minimum = 0, Maximum = 2, Mean = 0.4, StandardDeviation = 0.66 };
+        var table = Manifests.Of("sales", Manifests.Number("price"), (column, units));
+        var search = Search with { Targets = ["units"] };
+
+        var classes = SearchSubject.Begin(search, table, slots: 1);
+        var numbers = SearchSubject.Begin(search with { Optimize = ["mae"] }, table, slots: 1);
+
+        Assert.False(classes.HasNumbers);
+        Assert.Contains("'units' has only 3 distinct integers", Assert.Single(classes.Notes));
+        Assert.True(numbers.HasNumbers);
+        Assert.Empty(numbers.Notes);
+    }
+
     [Fact]
     public void A_group_that_may_be_unlabeled_gets_no_fold()
     {

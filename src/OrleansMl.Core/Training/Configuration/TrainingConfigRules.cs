@@ -122,7 +122,7 @@ internal static class TrainingConfigRules
         }
         if (trainer.EarlyStopping is { } early)
         {
-            var known = MetricsOf(config);
+            var known = MetricNames.For(config);
             if (!known.Contains(early.Metric))
             {
                 reading.ReportKey(
@@ -191,13 +191,11 @@ internal static class TrainingConfigRules
             );
     }
 
-    private static IReadOnlyList<string> MetricsOf(TrainingConfig config) =>
-        MetricNames.For([.. config.Outputs.Select(o => (o.Name, o.Type))]);
-
-    /// <summary>Those that a version is registered with: they tell what a training forgot, too.</summary>
+    /// <summary>The metrics that a version is registered with, which promotion rules can use.</summary>
     private static IReadOnlyList<string> RegisteredMetricsOf(TrainingConfig config) =>
         [
-            .. MetricsOf(config),
+            .. MetricNames.For(config),
+            .. MetricNames.ForQuantiles(config, MetricNames.Covered),
             .. config.StartFrom is null
                 ? []
                 : config.Outputs.Select(output =>

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Metrics;
@@ -159,6 +160,19 @@ public static class MetricNames
             ),
         ];
     }
+
+    /// <summary>The metrics by which a configuration's models can be ranked.</summary>
+    internal static IReadOnlyList<string> For(TrainingConfig config) =>
+        [
+            .. For([.. config.Outputs.Select(output => (output.Name, output.Type))]),
+            .. ForQuantiles(config, Pinball),
+        ];
+
+    /// <summary>A metric's name for each of a configuration's quantile outputs.</summary>
+    internal static IEnumerable<string> ForQuantiles(TrainingConfig config, string metric) =>
+        config
+            .Outputs.Where(output => output.Loss.Kind is LossKind.Quantile)
+            .Select(output => Prefix(output.Name, config.Outputs.Count) + metric);
 
     /// <summary>Whether more of a metric, prefixed or not, is better.</summary>
     public static bool HigherIsBetter(string metric)

@@ -112,7 +112,8 @@ public sealed class ModelMetrics
         );
     }
 
-    private Dictionary<string, double> ComputeBaseline() =>
+    /// <summary>The baseline's metrics on the same rows. Requires baselines.</summary>
+    public IReadOnlyDictionary<string, double> ComputeBaseline() =>
         Named(
             [],
             i =>
@@ -162,7 +163,7 @@ public sealed class ModelMetrics
             Metrics = metrics,
             Labels = first < 0 ? [] : _heads[first].Labels(),
             ConfusionMatrix = first < 0 ? [] : Classes(first).Confusion.ToRows(),
-            Baseline = _baselines.Count == 0 ? [] : ComputeBaseline(),
+            Baseline = _baselines.Count == 0 ? new Dictionary<string, double>() : ComputeBaseline(),
             BeatsBaseline = withBaseline.ToDictionary(
                 i => _heads[i].Name,
                 i => IsBetterThanBaseline(i, metrics)
