@@ -40,7 +40,7 @@ internal static class DatasetPrivacyCommand
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. Default: the value set earlier, or else the actual count rounded to one significant digit."
+            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. If you omit this option, the dataset keeps its current value. A dataset that has no value yet gets its row count, rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",

@@ -135,7 +135,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     {
         if (Judged == 0)
             throw new InvalidInputException(
-                $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training. In every event, a target value ({Labels}) is missing or unknown. Events must be JSON objects with the columns of {_job.Dataset.Id}."
+                $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}). Events must be JSON objects with the columns of {_job.Dataset.Id}."
             );
         files.Write(Network, _tables, Batcher);
     }

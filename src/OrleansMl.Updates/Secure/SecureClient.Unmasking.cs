@@ -24,7 +24,7 @@ public sealed partial class SecureClient
             || survivors.Concat(gone).Any(device => Array.BinarySearch(known, device) < 0)
         )
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} active neighbours and {gone.Length} dropouts. A valid list has at least {neighbours.Threshold} active neighbours, no unknown device, and no device that is both active and a dropout."
+                $"This device will not reveal its secret shares, because the server's list of neighbours in {_group.Name} is invalid. The list has {survivors.Length} active neighbours and {gone.Length} that dropped out. The list must have at least {neighbours.Threshold} active neighbours. It must not name an unknown device, or mark the same device as both active and dropped out."
             );
         const int width = SealedShares.NonceBytes + SealedShares.Bytes;
         var rows = received.Rows("shares", known.Length, width).Span;

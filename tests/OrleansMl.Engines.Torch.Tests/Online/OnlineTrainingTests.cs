@@ -115,7 +115,7 @@ public sealed class OnlineTrainingTests : IDisposable
         var events = new Events(i => $$"""{"Age":{{i}},"City":"Bern","Old":true}""");
         var refused = Assert.Throws<InvalidInputException>(() => Train(events, observer));
         Assert.Equal(
-            "None of the first 1,000 events from people could be used for training. In every event, a target value ('old') is missing or unknown. Events must be JSON objects with the columns of memory@1.",
+            "None of the first 1,000 events from people could be used for training. Each of them has a missing value or an unknown class in a target column ('old'). Events must be JSON objects with the columns of memory@1.",
             refused.Message
         );
         Assert.Empty(events.Versions);

@@ -21,7 +21,7 @@ internal sealed class ClusterSequences(IGrainFactory grains) : ISequenceRunner
         var sequence = request.Parameters.SequenceId!;
         if (request.Parameters.Explain is not null)
             throw new InvalidInputException(
-                "explain: not supported for requests in a sequence. To get an explanation, omit 'sequence_id' and send the sequence's state as inputs."
+                "The parameter 'explain' cannot be combined with 'sequence_id'. To get an explanation, omit 'sequence_id' and send the sequence's state as inputs."
             );
 
         var grain = grains.GetGrain<IModelSequenceGrain>(SequenceKey.Of(route.Call, sequence));
