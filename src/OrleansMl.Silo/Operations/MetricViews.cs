@@ -37,6 +37,9 @@ internal sealed class MetricViews(TelemetryOptions options)
 
         return instrument switch
         {
+            // Every request would update these, and the request duration and the serving metrics already tell the same.
+            { Name: "http.server.active_requests" or "aspnetcore.routing.match_attempts" } =>
+                MetricStreamConfiguration.Drop,
             { Name: "oml.gateway.inference.duration" } => Buckets(
                 _requests,
                 options.MaxModelSeries

@@ -10,11 +10,6 @@ internal static class SiloObservability
 {
     private const string OwnSources = "OrleansMl.*";
     private const string OrleansMeter = "Microsoft.Orleans";
-    private static readonly string[] UnusedInstruments =
-    [
-        "http.server.active_requests",
-        "aspnetcore.routing.match_attempts",
-    ];
     private static readonly string[] OrleansSources =
     [
         "Microsoft.Orleans.Runtime",
@@ -46,9 +41,6 @@ internal static class SiloObservability
                     .AddMeter(OwnSources, OrleansMeter)
                     .AddAspNetCoreInstrumentation()
                     .AddRuntimeInstrumentation();
-                // Two updates a request each, and nothing that the duration's count and the serving metrics don't tell.
-                foreach (var name in UnusedInstruments)
-                    metrics.AddView(name, MetricStreamConfiguration.Drop);
                 metrics.AddView(new MetricViews(options).Of);
                 if (options.Prometheus)
                     metrics.AddPrometheusExporter();

@@ -46,5 +46,7 @@ public sealed class MetricsAccessTests
         using var answer = await http.GetAsync(new Uri(silo.Http, "metrics"), cancellationToken);
 
         Assert.Equal(expected, answer.StatusCode);
+        var metrics = await answer.Content.ReadAsStringAsync(cancellationToken);
+        Assert.DoesNotContain("http_server_active_requests", metrics);
     }
 }

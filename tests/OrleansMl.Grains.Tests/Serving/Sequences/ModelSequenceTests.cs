@@ -378,7 +378,7 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
             {
                 Parameters = start.Parameters with { Explain = new ExplanationRequest() },
             },
-            "explain: not supported"
+            "'explain' cannot be combined"
         );
         await world.SetAsync("p2", Accumulator.Policy with { ReturnState = true });
 
