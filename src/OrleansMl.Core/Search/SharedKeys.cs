@@ -22,7 +22,7 @@ internal sealed class SharedKeys
     {
         (_ask, _dataset, _model) = (ask, dataset, model);
         _time = ask.Time ?? dataset.Splits.Time;
-        Outputs = ChooseOutputs(ask, dataset);
+        Outputs = ChooseOutputs(isAnytime ? ask : ask with { Optimize = [] }, dataset);
 
         // Every validated group is new to the model, so its identifier can only be memorized.
         _except =

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Training;
@@ -22,10 +23,25 @@ internal static class ModelUpgradeGate
             { HasKernel: true } => "Kernel models",
             { HasExtraTreesKey: true } => "Configurations with 'extra_trees'",
             { HasExplicitAuto: true } => "Configurations with 'accelerator: auto'",
+            _ when UsesQuantileMetric(config) =>
+                "Configurations with the metrics 'pinball' or 'covered'",
             _ => null,
         };
 
         if (setting is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, setting, cancellationToken);
+    }
+
+    private static bool UsesQuantileMetric(TrainingConfig config)
+    {
+        string[] uses =
+        [
+            .. config.Promotion?.When ?? [],
+            config.Trainer.EarlyStopping?.Metric ?? "",
+        ];
+        return MetricNames
+            .ForQuantiles(config, MetricNames.Pinball)
+            .Concat(MetricNames.ForQuantiles(config, MetricNames.Covered))
+            .Any(metric => uses.Any(use => use.Contains(metric, StringComparison.Ordinal)));
     }
 }
