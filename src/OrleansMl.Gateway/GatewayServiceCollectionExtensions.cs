@@ -104,6 +104,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<InferenceService>();
         services.AddSingleton<PredictionStream>();
         services.AddSingleton<FilePredictions>();
+        services.AddSingleton<TrainingMissingWords>();
         services.AddSingleton<DatasetPredictions>();
         services.AddSingleton<ServerHealth>();
         services.AddSingleton<ServingDescription>();

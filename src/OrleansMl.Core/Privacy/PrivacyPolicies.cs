@@ -103,6 +103,11 @@ public static class PrivacyPolicies
                 Test = manifest.Splits.Test,
             },
             Statistics = [],
+            // The user chose these two options. The others were inferred from the rows.
+            Form =
+                manifest.Form is { } form && (form.Missing, form.KeepWords) is not (null, null)
+                    ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
+                    : null,
             Rows = policy.Rows ?? 0,
             Bytes = 0,
             Policy = policy,

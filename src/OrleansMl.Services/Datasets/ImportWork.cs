@@ -283,7 +283,7 @@ public sealed class ImportWork(
                     $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
                 ),
             ],
-            Form = result.Form,
+            Form = result.Form ?? parent?.Form,
             PersonalData = result.PersonalData,
             Verdict = verdict,
         };

@@ -132,6 +132,7 @@ public sealed class TrainingSetWork(
                 ? $"{rows.Id} with features"
                 : $"{rows.Id} with what was known at '{document.Time}'",
             Reading = notes,
+            Form = rows.Form,
             Origin = new DatasetOrigin
             {
                 Hash = Derivations.HashOf([Kind, id]),

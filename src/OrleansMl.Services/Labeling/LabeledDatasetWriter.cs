@@ -51,6 +51,7 @@ public sealed class LabeledDatasetWriter(ILocalArtifacts artifacts, IDatasetShar
                 ),
             ],
             NewShards = [.. written.OfType<DatasetShard>()],
+            Form = source.Form,
             Splits = source.Splits with
             {
                 StratifyBy = kept.Find(column => column.Name == source.Splits.StratifyBy)?.Name,

@@ -36,6 +36,40 @@ public sealed class MissingValuesTests(CasesSilo silo)
         Assert.Contains("'-999' means a missing value", scored.Error);
     }
 
+    [Fact]
+    public async Task Markers_outlast_an_append_and_a_feature_join()
+    {
+        static string Row(int row) =>
+            row % 10 == 0 ? $"{row % 3},-999,150.5" : $"{row % 3},{row},{row + 0.5}";
+        var file = await ImportAsync("joined-markers", "shop,x,y", Row, "--missing=-999");
+        var more = await WriteAsync("joined-markers-more.csv", "shop,x,y\n1,unknown,150.25\n");
+        (await silo.Oml("dataset", "append", "joined-markers", more, "--missing=unknown")).Done();
+        var shops = await WriteAsync("marker-shops.csv", "shop,size\n0,1.5\n1,7.5\n2,3.5\n");
+        (await silo.Oml("dataset", "import", "marker-shops", shops)).Done();
+        var view = await WriteAsync("marker-shops.yaml", "{ dataset: marker-shops, keys: [shop] }");
+        (await silo.Oml("feature", "save", "marker-shops", view)).Done();
+        await TrainAsync("joined-markers", "features: [marker-shops], input_features: all");
+
+        Assert.InRange(await ErrorAsync("joined-markers", file), 0, 5);
+    }
+
+    [Fact]
+    public async Task A_scored_file_says_how_its_numbers_were_read_and_its_boolean_classes_match()
+    {
+        var file = await ImportAsync(
+            "shares",
+            "share,y",
+            row => $"{row / 3}%,{(row < 150 ? "False" : "True")}"
+        );
+        await TrainAsync("shares", "input_features: all, model_type: trees", output: "category");
+
+        var evaluated = (await silo.Oml("evaluate", "shares", file, "--json")).Done();
+
+        Assert.InRange(evaluated.Json.GetProperty("accuracy").GetDouble(), 0.95, 1);
+        var scored = (await silo.Oml("predict", "shares", "--file", file)).Done();
+        Assert.Contains("column 'share': in percent (10% is read as 10)", scored.Error);
+    }
+
     [Theory]
     [InlineData("linear")]
     [InlineData("trees")]
@@ -81,11 +115,9 @@ public sealed class MissingValuesTests(CasesSilo silo)
         params string[] options
     )
     {
-        var file = silo.Scratch($"{name}.csv");
-        await File.WriteAllLinesAsync(
-            file,
-            [header, .. Enumerable.Range(0, 300).Select(line)],
-            TestContext.Current.CancellationToken
+        var file = await WriteAsync(
+            $"{name}.csv",
+            string.Join('\n', [header, .. Enumerable.Range(0, 300).Select(line)])
         );
         (
             await silo.Oml([
@@ -101,15 +133,20 @@ public sealed class MissingValuesTests(CasesSilo silo)
         return file;
     }
 
-    private async Task TrainAsync(string name, string keys)
+    private async Task TrainAsync(string name, string keys, string output = "number")
     {
-        var file = silo.Scratch($"{name}.yaml");
-        await File.WriteAllTextAsync(
-            file,
-            $"{{ model: {name}, dataset: {name}, output_features: [{{ name: y, type: number }}], {keys} }}",
-            TestContext.Current.CancellationToken
+        var file = await WriteAsync(
+            $"{name}.yaml",
+            $"{{ model: {name}, dataset: {name}, output_features: [{{ name: y, type: {output} }}], {keys} }}"
         );
         (await silo.Oml("train", file, "--follow")).Done();
+    }
+
+    private async Task<string> WriteAsync(string name, string text)
+    {
+        var file = silo.Scratch(name);
+        await File.WriteAllTextAsync(file, text, TestContext.Current.CancellationToken);
+        return file;
     }
 
     private async Task<double> ErrorAsync(string model, string file) =>

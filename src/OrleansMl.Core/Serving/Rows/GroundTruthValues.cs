@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Serving.Rows;
@@ -9,7 +10,6 @@ namespace OrleansMl.Core.Serving.Rows;
 public sealed class GroundTruthValues
 {
     private readonly ModelInput _target;
-    private readonly bool _hasBinaryCodes;
 
     /// <summary>Those of an output.</summary>
     /// <param name="output">The output with the predicted value itself.</param>
@@ -18,15 +18,13 @@ public sealed class GroundTruthValues
     {
         ArgumentNullException.ThrowIfNull(output);
         ArgumentNullException.ThrowIfNull(labels);
-        _hasBinaryCodes =
-            output.Dimensions is not null
-            && labels is ["0", "1"] or ["false", "true"] or ["False", "True"];
         _target = new ModelInput(
             output with
             {
                 Datatype = labels.Count > 0 ? TensorDatatypes.Bytes : output.Datatype,
                 Values = labels,
-                Kind = null,
+                // Classes such as 0 and 1, or false and true, match any spelling of a boolean.
+                Kind = labels.Count > 0 ? ColumnKind.Boolean : null,
                 AllowsMissing = false,
             }
         );
@@ -59,10 +57,6 @@ public sealed class GroundTruthValues
                 && Cut(written),
             JsonValueKind.Number => _target.TryWriteNumber(text, target, out var written)
                 && Cut(written),
-            // Converters store the classes False and True as 0 and 1.
-            JsonValueKind.String
-                when _hasBinaryCodes && BooleanText.Read(value.GetString()) is { } truth =>
-                _target.TryWrite(truth, text, target, out var written) && Cut(written),
             JsonValueKind.String => text.Length > 0
                 && _target.TryWrite(text, target, out var written)
                 && Cut(written),

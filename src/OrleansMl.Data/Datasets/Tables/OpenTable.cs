@@ -10,6 +10,7 @@ internal sealed class OpenTable : ITable
 {
     private readonly TextTable _table;
     private readonly DataOptions _limits;
+    private readonly List<string> _columnNotes = [];
 
     public OpenTable(TableRequest request, DataOptions limits)
     {
@@ -22,17 +23,22 @@ internal sealed class OpenTable : ITable
             isWhole: true,
             limits
         );
-        Schema =
-        [
-            .. _table.Names.Select(
-                (name, c) => new DatasetColumn { Name = name, Kind = Guess(name, c) }
-            ),
-        ];
+
+        var expected = request.ExpectedNames.ToHashSet();
+        List<DatasetColumn> schema = [];
+        foreach (var (c, name) in _table.Names.Index())
+        {
+            var reading = Guess(name, c);
+            schema.Add(new DatasetColumn { Name = name, Kind = reading.Kind });
+            if (reading is { Kind: not ColumnKind.Text, Note: { } note } && expected.Contains(name))
+                _columnNotes.Add($"column '{name}': {note}");
+        }
+        Schema = schema;
     }
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public IReadOnlyList<string> Reading => [.. _table.Notes()];
+    public IReadOnlyList<string> Reading => [.. _table.Notes(), .. _columnNotes];
 
     public IEnumerable<TableBatch> Read(
         IReadOnlyList<TableColumn> columns,
@@ -95,15 +101,15 @@ internal sealed class OpenTable : ITable
     public void Dispose() { }
 
     // A question about a column is asked when it is read, if it is.
-    private ColumnKind Guess(string name, int column)
+    private ColumnReading Guess(string name, int column)
     {
         try
         {
-            return _table.Decisions.Decide(name, column, set: null).Kind;
+            return _table.Decisions.Decide(name, column, set: null);
         }
         catch (InvalidInputException)
         {
-            return ColumnKind.Text;
+            return new ColumnReading { Kind = ColumnKind.Text };
         }
     }
 

@@ -92,7 +92,9 @@ internal sealed class TextSource : IRowSource
             {
                 DecimalMark = mark,
                 DateOrder = order,
-                Missing = _request.Table.Missing ?? before?.Missing,
+                Missing =
+                    _request.Table.Missing?.Union(before?.Missing ?? []).ToArray()
+                    ?? before?.Missing,
                 KeepWords = _request.Table.KeepWords ?? before?.KeepWords,
             };
         }

@@ -1,13 +1,10 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
@@ -19,8 +16,7 @@ internal sealed class FilePredictions(
     PredictionStream stream,
     InferenceService service,
     ModelSignatures signatures,
-    IModelSource models,
-    IGrainFactory grains,
+    TrainingMissingWords missingWords,
     Spool spool,
     ImportSlots slots
 )
@@ -30,7 +26,7 @@ internal sealed class FilePredictions(
     {
         var (version, _) = await service.DescribeAsync(model, reference, context);
         var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
-        var inherited = await FindMissingWordsAsync(version, context.RequestAborted);
+        var (inherited, notes) = await missingWords.FindAsync(version, context.RequestAborted);
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
@@ -45,34 +41,11 @@ internal sealed class FilePredictions(
         );
         var scored = new ScoredTable(
             new RowSource($"'{request.File.Name}'", table.Schema) { IsFile = true },
-            [.. table.Reading, .. Describe(inherited)],
+            [.. table.Reading, .. notes],
             columns => ReadAsync(table, columns, context.RequestAborted)
         );
         await stream.WriteAsync(version, scored, context);
     }
-
-    /// <summary>Returns how the version's training data marked missing values. Without this, a placeholder such as -999 would be scored as a number.</summary>
-    private async Task<TableOptions?> FindMissingWordsAsync(
-        ModelVersionId version,
-        CancellationToken cancellationToken
-    )
-    {
-        var record = await models.FindVersionAsync(version, cancellationToken);
-        if (record?.Lineage.Dataset is not { } id)
-            return null;
-
-        var dataset = await grains
-            .GetGrain<IDatasetGrain>(id.Name)
-            .DescribeVersionAsync(id.Version, cancellationToken);
-        return dataset?.Form is { } form
-            ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
-            : null;
-    }
-
-    private static IEnumerable<string> Describe(TableOptions? inherited) =>
-        (inherited?.Missing ?? []).Select(word =>
-            $"'{word}' means a missing value, as in the training data"
-        );
 
     private static async IAsyncEnumerable<(TableBatch Batch, int[] Rows)> ReadAsync(
         ITable table,
