@@ -17,7 +17,7 @@ internal static class RoundsBench
     private const double Flatness = 1.2;
 
     // The first rounds compile the code of both sides, for half a minute: after 50 of them that was still half of the processor time.
-    private const int WarmUps = 500;
+    public const int WarmUps = 500;
 
     /// <summary>Turns off the limits per address, because all devices come from one.</summary>
     public static IReadOnlyList<string> SiloArguments { get; } =
@@ -51,13 +51,8 @@ internal static class RoundsBench
             options.Scaled(options.Rounds * 10)
         );
         var many = await MeasureAsync(client, silo, devices, large, options.Rounds);
-        var waiting = await MeasureWaitingAsync(
-            silo,
-            devices,
-            large,
-            TimeSpan.FromSeconds(25 * options.Scale),
-            cancellationToken
-        );
+        var (before, after) = await MeasureWaitingAsync(silo, devices, options, cancellationToken);
+        var waiting = (after - before) / 1024d / large;
         return new BenchReport(
             BenchReport.DescribeMachine(),
             [
@@ -112,13 +107,7 @@ internal static class RoundsBench
             var spent = server.ProcessorTime - before;
             await done.CancelAsync();
             await work;
-            double[] milliseconds =
-            [
-                .. records
-                    .Zip(records.Skip(1), (one, next) => next.OpenedAt - one.OpenedAt)
-                    .Append(records[^1].EndedAt - records[^1].OpenedAt)
-                    .Select(time => time.TotalMilliseconds),
-            ];
+            var milliseconds = MillisecondsOf(records);
             await Console.Error.WriteLineAsync(
                 string.Create(
                     CultureInfo.InvariantCulture,
@@ -129,12 +118,20 @@ internal static class RoundsBench
         }
     }
 
-    /// <summary>By how much the silo's memory grows for each device that waits on an open connection, in KiB.</summary>
-    private static async Task<double> MeasureWaitingAsync(
+    /// <summary>Returns the time from the opening of each round to that of the next.</summary>
+    public static double[] MillisecondsOf(IReadOnlyList<RoundRecord> records) =>
+        [
+            .. records
+                .Zip(records.Skip(1), (one, next) => next.OpenedAt - one.OpenedAt)
+                .Append(records[^1].EndedAt - records[^1].OpenedAt)
+                .Select(time => time.TotalMilliseconds),
+        ];
+
+    /// <summary>Returns the silo's resident bytes before and while all devices wait on open connections.</summary>
+    public static async Task<(long Before, long Waiting)> MeasureWaitingAsync(
         BenchSilo silo,
         BenchDevices fleet,
-        int size,
-        TimeSpan wait,
+        BenchOptions options,
         CancellationToken cancellationToken
     )
     {
@@ -142,11 +139,15 @@ internal static class RoundsBench
         var before = silo.ResidentBytes;
         var waiting = fleet.WaitAsync(done.Token);
         // All have connected by then, and none is told to come back yet.
-        await Task.Delay(wait, TimeProvider.System, cancellationToken);
-        var grown = silo.ResidentBytes - before;
+        await Task.Delay(
+            TimeSpan.FromSeconds(25 * options.Scale),
+            TimeProvider.System,
+            cancellationToken
+        );
+        var after = silo.ResidentBytes;
         await done.CancelAsync();
         await waiting;
-        return grown / 1024d / size;
+        return (before, after);
     }
 
     /// <summary>Jobs begin with a version that was trained: here a line through 20 points.</summary>

@@ -7,6 +7,9 @@ namespace OrleansMl.Benchmarks.Operations;
 /// <summary>A silo process with a data folder of its own, ended and deleted with the benchmark. Silo and <c>oml</c> are those of the Release build.</summary>
 internal sealed class BenchSilo : IAsyncDisposable
 {
+    /// <summary>Keeps the report that follows each training run from taking the cores of the next measurement.</summary>
+    public const string NoAutomaticReports = "--OrleansMl:Reports:Automatic=false";
+
     private readonly Process _process;
 
     private BenchSilo(Process process, string folder, Uri url)
@@ -67,10 +70,30 @@ internal sealed class BenchSilo : IAsyncDisposable
 
     /// <summary>Starts one in a new data folder that outlasts the benchmark, or in a temporary one if the folder is null.</summary>
     /// <exception cref="InvalidOperationException">The folder exists, or the silo exited.</exception>
-    public static async Task<BenchSilo> StartInAsync(
+    public static Task<BenchSilo> StartInAsync(
         string? keptFolder,
         IReadOnlyList<string> roles,
         IReadOnlyList<string> arguments,
+        CancellationToken cancellationToken
+    ) =>
+        StartProgramAsync(
+            [
+                "dotnet",
+                Output("OrleansMl.Silo", "OrleansMl.Silo.dll"),
+                "--roles",
+                string.Join(',', roles),
+                NoAutomaticReports,
+                .. arguments,
+            ],
+            keptFolder,
+            cancellationToken
+        );
+
+    /// <summary>Starts the silo that a command line names, which may be of another release.</summary>
+    /// <exception cref="InvalidOperationException">The folder exists, or the silo exited.</exception>
+    public static async Task<BenchSilo> StartProgramAsync(
+        IReadOnlyList<string> command,
+        string? keptFolder,
         CancellationToken cancellationToken
     )
     {
@@ -89,16 +112,11 @@ internal sealed class BenchSilo : IAsyncDisposable
                 "-c",
                 "exec \"$@\" >\"$0\" 2>&1",
                 log,
-                "dotnet",
-                Output("OrleansMl.Silo", "OrleansMl.Silo.dll"),
+                .. command,
                 "--data",
                 folder,
                 "--url",
                 "http://127.0.0.1:0",
-                "--roles",
-                string.Join(',', roles),
-                "--OrleansMl:Reports:Automatic=false",
-                .. arguments,
             ]
         )
         {

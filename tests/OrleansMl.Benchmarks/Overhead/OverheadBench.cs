@@ -13,6 +13,7 @@ internal static class OverheadBench
     private static SortedDictionary<string, ReportsPart> Parts()
     {
         var parts = new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal);
+        parts["release"] = (options, _, stop) => ReleasePart.RunAsync(options, stop);
         parts["startup"] = (options, _, stop) => StartupPart.RunAsync(options, stop);
         parts["streaming"] = (options, _, stop) => StreamingPart.RunAsync(options, stop);
         parts["tasks"] = (options, _, stop) => TasksPart.RunAsync(options, stop);

@@ -29,7 +29,12 @@ internal static class RunBench
         // A run is a measurement in itself: its parts are on one clock, so that two are enough.
         for (var round = 1; round <= Math.Min(options.Rounds, 2); round++)
         {
-            var run = await RunOnceAsync(client, options.Scaled(Epochs), round, cancellationToken);
+            var run = await RunOnceAsync(
+                client,
+                $"epochs: {options.Scaled(Epochs)}",
+                round,
+                cancellationToken
+            );
             var seconds = (run.EndedAt!.Value - run.SubmittedAt).TotalSeconds;
             around.Add(100 * ((seconds / run.TrainingSeconds) - 1));
             longest = Math.Max(longest, seconds - run.TrainingSeconds);
@@ -71,16 +76,17 @@ internal static class RunBench
             cancellationToken: cancellationToken
         );
 
-    private static async Task<TrainingRunSnapshot> RunOnceAsync(
+    /// <summary>Trains the CNN for as long as the trainer's keys in <paramref name="length"/> say.</summary>
+    public static async Task<TrainingRunSnapshot> RunOnceAsync(
         OrleansMlClient client,
-        int epochs,
+        string length,
         int seed,
         CancellationToken cancellationToken
     )
     {
         var id = new TrainingRunId($"around-{seed}");
         await client.Runs.SubmitAsync(
-            TrainingModels.Config("cnn", $"seed: {seed}, epochs: {epochs}"),
+            TrainingModels.Config("cnn", $"seed: {seed}, {length}"),
             id,
             cancellationToken
         );
