@@ -71,7 +71,7 @@ internal static class ValidationCommands
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Record the result on the dataset version: blocked if validation finds a blocking anomaly, passed if not."
+            "Block the dataset version if validation finds a blocking anomaly. Otherwise, mark the version as passed."
         );
         return command.Runs(async session =>
         {

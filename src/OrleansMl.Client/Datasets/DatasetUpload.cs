@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Client.Datasets;
 
 /// <summary>
-/// One import: the upload, then the gateway's events. After a broken connection it restarts with the same command ID, so the data is
+/// Uploads the files of one import and reads the gateway's progress events. After a broken connection the upload restarts with the same command ID, so the data is
 /// imported once.
 /// </summary>
 internal sealed class DatasetUpload

@@ -16,12 +16,12 @@ public sealed class DatasetsClient : IDatasetsClient
 
     /// <summary>Uploads files and imports them as a new version; it is durable when this returns. Files are streamed, whatever their size.</summary>
     /// <param name="name">The dataset's name; it may be new.</param>
-    /// <param name="paths">Local files. Where the format requires it, their names must distinguish images from labels and training from test data.</param>
-    /// <param name="options">Format, splits, column types and append mode. A missing command ID is generated and reused for all attempts.</param>
+    /// <param name="paths">Local files. For IDX files, the file names must show which files hold images or labels, and which belong to the training or test split.</param>
+    /// <param name="options">Format, splits, column types and append mode. If the options have no command ID, the client generates one and uses it for every retry.</param>
     /// <param name="progress">Receives the number of bytes sent and rows read.</param>
     /// <param name="cancellationToken">Cancels the import unless it was already committed.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> with the file and what is wrong in it, <c>body_too_large</c>, <c>storage_full</c>, …; or no response.</exception>
+    /// <exception cref="OrleansMlException">A file is invalid (<c>invalid_input</c>) or too large (<c>body_too_large</c>), storage is full (<c>storage_full</c>), or the call failed for another reason.</exception>
     public Task<DatasetManifest> ImportAsync(
         string name,
         IReadOnlyList<string> paths,
@@ -52,7 +52,7 @@ public sealed class DatasetsClient : IDatasetsClient
     ) => _transport.At("api/v1/datasets").ListAsync<DatasetSummary>(limit, cancellationToken);
 
     /// <summary>Gets a dataset with its versions.</summary>
-    /// <exception cref="OrleansMlException">No such dataset, or no response.</exception>
+    /// <exception cref="OrleansMlException">The dataset does not exist, or the cluster did not respond.</exception>
     public Task<DatasetSnapshot> GetAsync(
         string name,
         CancellationToken cancellationToken = default
@@ -62,7 +62,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version number; null means the newest.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<DatasetManifest> GetVersionAsync(
         string name,
         int? version = null,
@@ -75,7 +75,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="offset">The number of rows to skip.</param>
     /// <param name="limit">1 to <see cref="MaxPreviewRows"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<DatasetPreview> PreviewAsync(
         string name,
         int? version = null,
@@ -96,7 +96,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="options">The format and the rows; null exports all rows as Parquet.</param>
     /// <param name="cancellationToken">Cancels the download and removes the incomplete file.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an empty split, or for vectors and images in CSV; no such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The split is empty, or CSV was requested for vectors or images (<c>invalid_input</c>). Also thrown if the version does not exist or the cluster does not respond.</exception>
     public Task<long> ExportAsync(
         string name,
         int? version,
@@ -124,7 +124,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version number; null means the newest.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public async Task<string> DescribeAsync(
         string name,
         int? version = null,
@@ -146,7 +146,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="name">The dataset.</param>
     /// <param name="expectations">YAML; null: new rows are not checked.</param>
     /// <param name="cancellationToken">Cancels the wait; the expectations may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document; no such dataset, or no response.</exception>
+    /// <exception cref="OrleansMlException">The expectations are invalid (<c>invalid_config</c>, with the location of each error). Also thrown if the dataset does not exist or the cluster does not respond.</exception>
     public Task<DatasetSnapshot> ExpectAsync(
         string name,
         string? expectations,
@@ -161,9 +161,9 @@ public sealed class DatasetsClient : IDatasetsClient
 
     /// <summary>Makes a dataset private, or replaces its policy. The dataset need not exist yet.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="policy">The budget and the public declarations.</param>
+    /// <param name="policy">The privacy budget, and the column ranges and values that are declared public.</param>
     /// <param name="cancellationToken">Cancels the wait; the policy may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the rows were already used or the budget is below what was spent; an invalid policy, or no response.</exception>
+    /// <exception cref="OrleansMlException">The dataset was already used without differential privacy, or the new budget is smaller than the amount already spent (<c>conflict</c>). Also thrown if the policy is invalid or the cluster does not respond.</exception>
     public Task<DatasetPrivacy> SetPrivacyAsync(
         string name,
         PrivacyPolicy policy,
@@ -174,14 +174,14 @@ public sealed class DatasetsClient : IDatasetsClient
             .PutAsync<DatasetPrivacy>(GatewayContent.Json(policy), cancellationToken);
 
     /// <summary>Gets a dataset's privacy budget and ledger.</summary>
-    /// <exception cref="OrleansMlException">The dataset was never private, or no response.</exception>
+    /// <exception cref="OrleansMlException">The dataset has never been private, or the cluster did not respond.</exception>
     public Task<DatasetPrivacy> GetPrivacyAsync(
         string name,
         CancellationToken cancellationToken = default
     ) => Path(name).Add("privacy").GetAsync<DatasetPrivacy>(cancellationToken);
 
-    /// <summary>Makes the rows of a private dataset readable again. Its ledger is kept.</summary>
-    /// <exception cref="OrleansMlException">The dataset was never private, or no response.</exception>
+    /// <summary>Makes the rows of a private dataset readable again. The record of the privacy budget spent so far is kept.</summary>
+    /// <exception cref="OrleansMlException">The dataset has never been private, or the cluster did not respond.</exception>
     public Task<DatasetPrivacy> LiftPrivacyAsync(
         string name,
         CancellationToken cancellationToken = default
@@ -193,7 +193,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="reason">The reason, which is stored with the verdict.</param>
     /// <param name="cancellationToken">Cancels the wait; the version may have been blocked.</param>
     /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<DatasetSnapshot> BlockAsync(
         string name,
         int version,
@@ -201,13 +201,13 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     ) => JudgeAsync(name, version, isBlocked: true, reason, cancellationToken);
 
-    /// <summary>Unblocks a version and brings its rows into the newest version, exactly once.</summary>
+    /// <summary>Unblocks a version and adds its rows back to the dataset, without duplicating them.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
     /// <param name="reason">The reason, which is stored with the verdict.</param>
     /// <param name="cancellationToken">Cancels the wait; the version may have been unblocked.</param>
     /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when the rows no longer fit the dataset; no such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version's rows can no longer be added to the dataset (<c>conflict</c>). Also thrown if the version does not exist or the cluster does not respond.</exception>
     public Task<DatasetSnapshot> UnblockAsync(
         string name,
         int version,
@@ -221,7 +221,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="isBlocked">Whether it is blocked from now on.</param>
     /// <param name="reason">The reason, which is stored with the verdict.</param>
     /// <param name="cancellationToken">Cancels the wait; the verdict may have been stored.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<DatasetSnapshot> JudgeAsync(
         string name,
@@ -246,7 +246,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version's number; null deletes all.</param>
     /// <param name="cancellationToken">Cancels the wait; the deletion may have been applied.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> while a run or model version needs it; no such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">A run or model version still uses the dataset version (<c>conflict</c>). Also thrown if the version does not exist or the cluster does not respond.</exception>
     public async Task DeleteAsync(
         string name,
         int? version = null,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Statistics of one column in one split. For images, they cover all pixels, scaled to [0, 1].</summary>
+/// <summary>Statistics of one column in one split. For an image column, the statistics are computed over all pixel values, scaled to [0, 1].</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ColumnStatistics")]
 public sealed record ColumnStatistics
@@ -42,8 +42,8 @@ public sealed record ColumnStatistics
     public bool ValuesTruncated { get; init; }
 
     /// <summary>
-    /// Points of the cumulative distribution in ascending order. The last is the largest value, with the number of values examined (for
-    /// a vector, some elements of each row). Numbers, integers, dates, images and vectors only; empty if the dataset has
+    /// Points of the cumulative distribution in ascending order. The last point holds the largest value, and its count is the number of
+    /// values examined. For a vector column, only some elements of each row are examined. Numbers, integers, dates, images and vectors only; empty if the dataset has
     /// too many columns.
     /// </summary>
     [Id(9)]

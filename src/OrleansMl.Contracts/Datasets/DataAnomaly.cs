@@ -21,7 +21,7 @@ public sealed record DataAnomaly
     [Id(3)]
     public double? Figure { get; init; }
 
-    /// <summary>The allowed maximum, or the required minimum for relation and row count anomalies.</summary>
+    /// <summary>The limit that the measured value violated. The limit is a maximum, except that it is a minimum for correlations and row counts.</summary>
     [Id(4)]
     public double? Limit { get; init; }
 

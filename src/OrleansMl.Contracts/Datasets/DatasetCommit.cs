@@ -19,7 +19,7 @@ public sealed record DatasetCommit
     [Id(2)]
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
-    /// <summary>The new files; SinceVersion is set by the grain.</summary>
+    /// <summary>The shards (data files) that the version adds. The dataset grain sets their <see cref="DatasetShard.SinceVersion"/>.</summary>
     [Id(3)]
     public required IReadOnlyList<DatasetShard> NewShards { get; init; }
 
@@ -43,7 +43,7 @@ public sealed record DatasetCommit
     [Id(8)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The parsing decisions as options, for files that are appended later.</summary>
+    /// <summary>The parsing options that this import used, such as the decimal mark. Later appends use them as defaults.</summary>
     [Id(9)]
     public TableOptions? Form { get; init; }
 
@@ -51,11 +51,11 @@ public sealed record DatasetCommit
     [Id(10)]
     public DatasetOrigin? Origin { get; init; }
 
-    /// <summary>The position up to which a topic's events are included; null keeps the parent version's position.</summary>
+    /// <summary>How far the dataset has read its event topic; null keeps the parent version's position.</summary>
     [Id(11)]
     public DatasetEvents? Events { get; init; }
 
-    /// <summary>The number of the parent's last shards that the new shards replace. The new shards contain the same rows and more.</summary>
+    /// <summary>How many shards at the end of the parent version are replaced. The new shards contain all rows of the replaced shards, plus the new rows.</summary>
     [Id(12)]
     public int Rewrites { get; init; }
 
@@ -63,22 +63,22 @@ public sealed record DatasetCommit
     [Id(13)]
     public DatasetVerdict? Verdict { get; init; }
 
-    /// <summary>Replaces the parent's shards with ones that hold the same rows in other splits; null keeps them.</summary>
+    /// <summary>Replacements for the parent version's shards, in which some rows have moved to another split. Null keeps the parent's shards.</summary>
     [Id(14)]
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 
     /// <summary>
-    /// Set when <see cref="NewShards"/> lists all shards of the version. They keep their <see cref="DatasetShard.SinceVersion"/> unless it is 0, and
-    /// <see cref="AppendTo"/> must be the newest version, or null when all are blocked.
+    /// Set when <see cref="NewShards"/> lists all shards of the version. Each shard then keeps its <see cref="DatasetShard.SinceVersion"/>, unless that
+    /// value is 0. <see cref="AppendTo"/> must be the newest version, or null if all versions are blocked.
     /// </summary>
     [Id(20)]
     public DatasetRevision? Revision { get; init; }
 
-    /// <summary>The flagged and treated columns of the entire version; null if the new rows were not checked for personal data.</summary>
+    /// <summary>The columns of the entire version that look like personal data or were protected; null if the new rows were not checked for personal data.</summary>
     [Id(40)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
 
-    /// <summary>Whether the rows come from an import of files. A private dataset accepts no other commits.</summary>
+    /// <summary>Whether the rows come from an import of files. A private dataset accepts only commits that come from a file import.</summary>
     [Id(60)]
     public bool IsImport { get; init; }
 }

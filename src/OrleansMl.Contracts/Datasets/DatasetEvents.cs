@@ -9,11 +9,11 @@ public sealed record DatasetEvents
     [Id(0)]
     public required string Topic { get; init; }
 
-    /// <summary>The first position not yet ingested in each partition, separated by commas.</summary>
+    /// <summary>The next offset to read from each of the topic's partitions, as a comma-separated list.</summary>
     [Id(1)]
     public required string Next { get; init; }
 
-    /// <summary>Values of all events so far that did not fit their column and were stored as missing; null: none were counted.</summary>
+    /// <summary>Counts of the event values that could not be converted to their column's type and were stored as missing. The counts cover all events so far, and are null if nothing was counted.</summary>
     [Id(2)]
     public IReadOnlyList<UnreadableValues>? Unreadable { get; init; }
 }

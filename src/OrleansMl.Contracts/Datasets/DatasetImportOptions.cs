@@ -12,7 +12,7 @@ public sealed record DatasetImportOptions
     [Id(0)]
     public string? Format { get; init; }
 
-    /// <summary>How to split; null: the default policy, or the parent's when appending.</summary>
+    /// <summary>How rows are assigned to splits. If null, an import uses the default policy, and an append keeps the dataset's policy.</summary>
     [Id(1)]
     public SplitPolicy? Splits { get; init; }
 
@@ -24,7 +24,7 @@ public sealed record DatasetImportOptions
     [Id(3)]
     public TableOptions? Table { get; init; }
 
-    /// <summary>Class names for an integer label column of an IDX import, by number.</summary>
+    /// <summary>The class names for the labels 0, 1, … of an IDX import.</summary>
     [Id(4)]
     public IReadOnlyList<string>? ClassNames { get; init; }
 
@@ -41,12 +41,12 @@ public sealed record DatasetImportOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Reuse { get; init; }
 
-    /// <summary>What to do with every column that looks like personal data and has no action of its own: drop, pseudonymize (which redacts free text) or keep. Null only warns.</summary>
+    /// <summary>The default action for columns that look like personal data: drop, pseudonymize or keep. With pseudonymize, free-text columns are redacted instead. If null, the import only warns. <see cref="PersonalColumns"/> overrides the default for single columns.</summary>
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonalDataAction? PersonalData { get; init; }
 
-    /// <summary>The action for each of these columns. The dataset remembers it and applies it to later imports.</summary>
+    /// <summary>The personal-data action for each named column. The dataset remembers these actions and applies them to later imports.</summary>
     [Id(41)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }

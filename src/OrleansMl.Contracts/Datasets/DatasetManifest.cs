@@ -12,7 +12,7 @@ public sealed record DatasetManifest
     [Id(0)]
     public required DatasetVersionId Id { get; init; }
 
-    /// <summary>The version it was appended to; null for a first import or a replacement.</summary>
+    /// <summary>The previous version, if this version was created by an append; otherwise null.</summary>
     [Id(1)]
     public int? Parent { get; init; }
 
@@ -20,7 +20,7 @@ public sealed record DatasetManifest
     [Id(2)]
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
-    /// <summary>The files, in order. A shard whose SinceVersion equals this version was added since the parent.</summary>
+    /// <summary>The files, in order. The shards that are new in this version have its number as their <see cref="DatasetShard.SinceVersion"/>.</summary>
     [Id(3)]
     public required IReadOnlyList<DatasetShard> Shards { get; init; }
 
@@ -56,7 +56,7 @@ public sealed record DatasetManifest
     [Id(11)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The parsing decisions as options. They are the defaults for appended files.</summary>
+    /// <summary>The parsing options that the import used, such as the decimal mark. Later appends use them as defaults.</summary>
     [Id(12)]
     public TableOptions? Form { get; init; }
 
@@ -64,7 +64,7 @@ public sealed record DatasetManifest
     [Id(13)]
     public DatasetOrigin? Origin { get; init; }
 
-    /// <summary>The position up to which a topic's events are included; null if the dataset ingests no events.</summary>
+    /// <summary>How far the dataset has read its event topic; null if the dataset does not read a topic.</summary>
     [Id(14)]
     public DatasetEvents? Events { get; init; }
 
@@ -77,7 +77,7 @@ public sealed record DatasetManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
 
-    /// <summary>Set if this is the public view of a private dataset. The view has no shards or statistics, and <see cref="Rows"/> is the declared number of training rows.</summary>
+    /// <summary>The privacy policy, if the dataset is private. The manifest of a private dataset lists no shards or statistics, and its <see cref="Rows"/> is the public row count from the policy.</summary>
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyPolicy? Policy { get; init; }

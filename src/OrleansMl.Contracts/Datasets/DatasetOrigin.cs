@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetOrigin")]
 public sealed record DatasetOrigin
 {
-    /// <summary>The SHA-256 of the reader, the files and the options. Identical imports have the same hash.</summary>
+    /// <summary>A SHA-256 hash of the import's files, its options and the version of the import code. Identical imports have the same hash.</summary>
     [Id(0)]
     public required string Hash { get; init; }
 
@@ -29,12 +29,12 @@ public sealed record DatasetOrigin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ImportedFile>? Sources { get; init; }
 
-    /// <summary>For rows that a labeling labeled: the lineage names of the labeling, the source and all else that the labels depend on.</summary>
+    /// <summary>For a dataset that labeling functions labeled: the lineage IDs of everything that the labels depend on, including the labeling definition and the source dataset.</summary>
     [Id(37)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? LabelingInputs { get; init; }
 
-    /// <summary>For a version that a screening saved: the version that also has the flagged rows.</summary>
+    /// <summary>For a cleaned copy that <c>oml dataset screen</c> saved: the original version, which still contains the suspect rows.</summary>
     [Id(36)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetVersionId? ScreenedFrom { get; init; }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetRevision")]
 public sealed record DatasetRevision
 {
-    /// <summary>Verdicts on earlier versions that take effect atomically with the new version.</summary>
+    /// <summary>The decisions to block or unblock earlier versions. They are stored atomically with the new version.</summary>
     [Id(0)]
     public required IReadOnlyList<DatasetVerdict> Verdicts { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>One Parquet file of rows. Its last column <c>__split</c> (INT32) gives each row's split: 0 train, 1 validation, 2 test. For rows from text files, it is preceded by the line number in <c>__line</c> (INT64) and the file in <c>__file</c> (STRING).</summary>
+/// <summary>One Parquet file of rows. Its last column <c>__split</c> (INT32) gives each row's split: 0 train, 1 validation, 2 test. A shard that was imported from text files also records each row's line number in <c>__line</c> (INT64) and its file in <c>__file</c> (STRING). Those two columns come before <c>__split</c>.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetShard")]
 public sealed record DatasetShard
@@ -23,11 +23,11 @@ public sealed record DatasetShard
     [Id(3)]
     public required int SinceVersion { get; init; }
 
-    /// <summary>For rows that were joined with features: the version of the source dataset that added them.</summary>
+    /// <summary>In a dataset that was joined with features: the version in which this shard's rows were added to the source dataset.</summary>
     [Id(10)]
     public int? SourceVersion { get; init; }
 
-    /// <summary>The version whose import read these rows, where that is not <see cref="SinceVersion"/>: rows that were unblocked later have both.</summary>
+    /// <summary>The version in which these rows were originally imported; null if it equals <see cref="SinceVersion"/>. The two versions differ for rows that were blocked and later restored.</summary>
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ImportedIn { get; init; }

@@ -35,7 +35,7 @@ public sealed record DatasetSummary
     /// <summary>When the latest version was created.</summary>
     public required DateTimeOffset UpdatedAt { get; init; }
 
-    /// <summary>Whether the dataset is private. Then <see cref="Rows"/> is the declared number of training rows, and sizes are omitted.</summary>
+    /// <summary>Whether the dataset is private. For a private dataset, <see cref="Rows"/> is the public row count from its privacy policy, and sizes are omitted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrivate { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The decision to block or accept a dataset version. A blocked version is stored, but is neither used as the latest version nor appended to.</summary>
+/// <summary>The decision to block or accept a dataset version. A blocked version is stored, but appends and requests for the latest version skip it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetVerdict")]
 public sealed record DatasetVerdict
@@ -21,7 +21,7 @@ public sealed record DatasetVerdict
     [Id(3)]
     public string Reason { get; init; } = "";
 
-    /// <summary>The caller who overrode the result; empty if validation decided.</summary>
+    /// <summary>The caller who blocked or unblocked the version manually; empty if the verdict came from validation.</summary>
     [Id(4)]
     public string By { get; init; } = "";
 

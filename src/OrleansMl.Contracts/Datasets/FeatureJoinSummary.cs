@@ -21,7 +21,7 @@ public sealed record FeatureJoinSummary
     [Id(2)]
     public long LatestRows { get; init; }
 
-    /// <summary>Rows of a table whose time cell is empty. As in training, they get no values that depend on time.</summary>
+    /// <summary>The number of rows with an empty cell in the time column. The time-dependent features of these rows are missing, as they are in training.</summary>
     [Id(3)]
     public long EmptyTimeRows { get; init; }
 
@@ -29,16 +29,16 @@ public sealed record FeatureJoinSummary
     [Id(4)]
     public long MissingRows { get; init; }
 
-    /// <summary>Rows without a value, by feature column. Features that no row lacks are not listed.</summary>
+    /// <summary>The number of missing values in each feature column. Only features with missing values are listed.</summary>
     [Id(5)]
     public IReadOnlyDictionary<string, long> MissingByFeature { get; init; } =
         new Dictionary<string, long>();
 
-    /// <summary>Feature columns that the rows supplied themselves; only their empty cells were looked up.</summary>
+    /// <summary>Feature columns that were already in the input. The feature store was used only to fill empty cells in these columns.</summary>
     [Id(6)]
     public IReadOnlyList<string> Supplied { get; init; } = [];
 
-    /// <summary>For a single request: the values that replaced missing features, by column. Tables report them with their other imputed columns.</summary>
+    /// <summary>For a single request: the values that replaced missing features, by column. When a table is scored, imputed features are listed with the other imputed columns instead.</summary>
     [Id(10)]
     public IReadOnlyDictionary<string, string>? ImputedValues { get; init; }
 

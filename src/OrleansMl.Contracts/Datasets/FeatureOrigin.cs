@@ -18,8 +18,8 @@ public sealed record FeatureOrigin
     public required IReadOnlyList<string> Keys { get; init; }
 
     /// <summary>
-    /// Set when the training rows are themselves events of the view: the column with each row's own event time. Point-in-time joins
-    /// then read only earlier events, so that no feature contains the row's own label. Null: the rows are not events of the view.
+    /// The column with each training row's event time, if the feature view is computed from the training rows; otherwise null.
+    /// When this column is set, point-in-time joins read only earlier events, so that no feature contains the row's own label.
     /// </summary>
     [Id(3)]
     public string? OwnEventTime { get; init; }

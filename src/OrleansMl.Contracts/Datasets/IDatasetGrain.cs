@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>A dataset with its versions and holds, keyed by name.</summary>
+/// <summary>Stores a dataset's versions, and records which runs and models use them. The grain key is the dataset's name.</summary>
 [Alias("oml.IDatasetGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Dataset)]
@@ -30,7 +30,7 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Expect")]
     Task<DatasetSnapshot> ExpectAsync(string? document, CancellationToken cancellationToken);
 
-    /// <summary>Blocks or unblocks a version. A blocked version is stored, but is neither used as the latest version nor appended to.</summary>
+    /// <summary>Blocks or unblocks a version. A blocked version is stored, but appends and requests for the latest version skip it.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     [Alias("Judge")]
     Task<DatasetSnapshot> JudgeAsync(DatasetVerdict verdict, CancellationToken cancellationToken);
@@ -61,7 +61,7 @@ public interface IDatasetGrain : IGrainWithStringKey
 
     /// <summary>Makes the dataset private or changes its policy; null lifts the protection. The dataset need not exist yet.</summary>
     /// <exception cref="InvalidInputException">The policy is invalid.</exception>
-    /// <exception cref="ConflictException">The rows were already used without privacy, or the budget is below what was spent.</exception>
+    /// <exception cref="ConflictException">The dataset was already used without differential privacy, or the new privacy budget is smaller than the amount already spent.</exception>
     [ClientAccess(
         Permission.Administer,
         ClientScope.None,
@@ -79,8 +79,8 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Charge")]
     Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
 
-    /// <summary>Returns the complete manifest of a version for a run that has paid for it, or null if the version does not exist.</summary>
-    /// <exception cref="AccessRefusedException">The ledger has no such charge.</exception>
+    /// <summary>Returns a version's complete manifest, or null if the version does not exist. The run must already have been charged to the dataset's privacy budget.</summary>
+    /// <exception cref="AccessRefusedException">No privacy budget was charged for this run and version.</exception>
     [Alias("GetChargedVersion")]
     Task<DatasetManifest?> GetChargedVersionAsync(
         int version,

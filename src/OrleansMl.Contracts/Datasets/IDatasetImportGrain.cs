@@ -4,9 +4,9 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>
-/// Imports files into the dataset that its key names, with the same validation, type inference and report as
+/// Imports files into a dataset, whose name is the grain key. The import has the same validation, type inference and report as
 /// <c>POST /api/v1/datasets/{name}/import</c>. Upload each file in chunks, submit the chunks' IDs, and wait. Every call can be repeated, on
-/// any silo. The package OrleansMl.Client has extension methods that do all three.
+/// any silo. The package OrleansMl.Client has extension methods that upload, submit and wait in one call.
 /// </summary>
 [Alias("oml.IDatasetImportGrain")]
 [ClientAccess(Permission.None)]
@@ -16,7 +16,7 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     /// <summary>The maximum size of a chunk in bytes. Larger messages would delay the other calls on their connection.</summary>
     const int MaxChunkBytes = 2 << 20;
 
-    /// <summary>Stores a chunk and returns its ID, which is valid for this dataset only, and until an import that uses it ends.</summary>
+    /// <summary>Stores a chunk and returns its ID. The ID is valid only for this dataset, and expires when an import that uses the chunk ends.</summary>
     /// <param name="chunk">1 to <see cref="MaxChunkBytes"/> bytes of a file, which can be split at any position.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The chunk is empty or too large, or the key is not a valid dataset name.</exception>

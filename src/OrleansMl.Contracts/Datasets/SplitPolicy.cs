@@ -43,7 +43,7 @@ public sealed record SplitPolicy
     [Id(7)]
     public string? Group { get; init; }
 
-    /// <summary>Where the training split ends, with a time or group column. Set by the importer; a value in a request is ignored.</summary>
+    /// <summary>Where the training split ends, if the dataset is split by time or by group. Set by the importer; a value in a request is ignored.</summary>
     [Id(8)]
     public SplitBoundary? TrainUntil { get; init; }
 

@@ -25,7 +25,7 @@ public sealed record TableOptions
     [Id(4)]
     public bool? Header { get; init; }
 
-    /// <summary>The column names, in file order. The file is then assumed to have no header, unless <see cref="Header"/> is true, in which case these names replace the header's.</summary>
+    /// <summary>The column names, in file order. If you set names, the file is assumed to have no header line. To replace the names in an existing header line, also set <see cref="Header"/> to true.</summary>
     [Id(5)]
     public IReadOnlyList<string>? Names { get; init; }
 
@@ -37,7 +37,7 @@ public sealed record TableOptions
     [Id(7)]
     public IReadOnlyList<string>? Missing { get; init; }
 
-    /// <summary>Whether text columns keep the default missing-value markers as values (<c>NA</c> for Namibia). Only empty cells and <see cref="Missing"/> then count as missing.</summary>
+    /// <summary>If true, markers such as <c>NA</c> are ordinary values in text columns (<c>NA</c> may mean Namibia). A text cell is then missing only if it is empty or listed in <see cref="Missing"/>.</summary>
     [Id(9)]
     public bool? KeepWords { get; init; }
 

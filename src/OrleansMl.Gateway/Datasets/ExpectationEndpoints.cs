@@ -41,7 +41,7 @@ internal static class ExpectationEndpoints
             .Needs(Permission.Operate)
             .Audited("dataset.judge", "dataset", "name")
             .WithSummary(
-                "Block or unblock a version, removing or restoring its rows in the latest version"
+                "Block a version to remove its rows from the dataset, or unblock it to restore them"
             )
             .WithName("judgeDataset")
             .Accepts<VerdictRequest>("application/json");

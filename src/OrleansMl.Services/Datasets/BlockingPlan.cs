@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"To block or unblock {version.Id}, first block all later versions. They contain the same events that this version was created from ({version.Source})."
+                $"To block or unblock {version.Id}, first block all later versions. The later versions also contain the events of this version ({version.Source})."
             );
     }
 

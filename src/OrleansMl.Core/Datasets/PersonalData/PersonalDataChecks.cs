@@ -82,7 +82,7 @@ public static class PersonalDataChecks
             && parent.Schema.Any(stored => stored.Name == name)
             && FormOf(parent, name) != FormOf(action)
         )
-            return $"the existing rows of {parent.Id} have {FormOf(parent, name)} values in it. Import all rows again instead of appending.";
+            return $"the existing rows of {parent.Id} have {FormOf(parent, name)} values in this column. To change how the column is protected, import all rows again instead of appending.";
 
         if (action is PersonalDataAction.Keep)
             return null;

@@ -57,13 +57,13 @@ public sealed class SplitReport(SplitPolicy policy, IReadOnlyList<DatasetColumn>
             );
         if (_older > 0)
             notes.Add(
-                $"warning: appended rows that are older than the latest existing row ({Format(_lastExisting)}): {_older:N0}. Each was assigned to the split that covers its timestamp."
+                $"warning: number of appended rows that are older than the latest existing row ({Format(_lastExisting)}): {_older:N0}. Each of these rows was assigned to the split that covers its timestamp."
             );
 
         var firstHeldOut = Math.Min(_first[DatasetSplits.Validation], _first[DatasetSplits.Test]);
         if (policy.Group is not null && _last[DatasetSplits.Train] > firstHeldOut)
             notes.Add(
-                $"warning: the splits overlap in time, because all rows with the same '{policy.Group}' go to the split of that group's earliest row. Scores therefore measure how well a model predicts new groups. To measure forecasts for known groups, import with the time column only."
+                $"warning: the splits overlap in time, because all rows with the same '{policy.Group}' go to the split of that group's earliest row. Scores therefore measure performance on new groups, not on future rows. To evaluate forecasts for existing groups, import with the time column and without the group column."
             );
 
         foreach (

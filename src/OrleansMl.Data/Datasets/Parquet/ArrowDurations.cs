@@ -42,7 +42,7 @@ internal static class ArrowDurations
             _ => "nanoseconds",
         };
         return column.Column.Kind is ColumnKind.Integer
-            ? $"'{column.Column.Name}' is a duration in an integer column, so its values were kept in {unit}, as in the file; check that the dataset's other rows use the same unit, or import all files again to convert the column to seconds"
+            ? $"'{column.Column.Name}' is a duration in an integer column, so its values were kept in {unit}, as in the file. Check that the dataset's other rows are also in {unit}. To convert the column to seconds, import all files again"
             : $"'{column.Column.Name}' is a duration, in seconds";
     }
 

@@ -44,7 +44,7 @@ internal sealed class TrainingMissingWords(
             return (
                 null,
                 [
-                    "the training data's import options are unavailable; if it was imported with --missing or --keep-words, pass those options again",
+                    "the import options of the training data could not be loaded. If the training data was imported with --missing or --keep-words, score the file again with the same options",
                 ]
             );
         }
