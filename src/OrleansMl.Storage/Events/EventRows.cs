@@ -110,7 +110,10 @@ internal sealed class EventRows(Database database, TimeProvider time)
             {
                 place = new EventPosition(places[i], next[places[i]]++);
                 known.Add(message.Id, place);
-                appended.Add(new LoggedEvent(place.Partition, place.Position, now, message));
+                // Feature views order events by publication time, so a batch's events must not share one. Storing an event takes
+                // longer than a microsecond, so these times have passed when the batch is committed.
+                var published = now.AddTicks(appended.Count * TimeSpan.TicksPerMicrosecond);
+                appended.Add(new LoggedEvent(place.Partition, place.Position, published, message));
             }
             receipts[i] = new EventReceipt
             {

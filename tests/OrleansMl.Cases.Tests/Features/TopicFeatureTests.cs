@@ -58,6 +58,21 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
+    public async Task The_last_event_of_a_batch_is_the_newest()
+    {
+        (await Silo.Oml("topic", "create", "batched-stock")).Done();
+        string[] states = ["c", "d", "a", "b"];
+        await PostAsync(
+            "/api/v1/topics/batched-stock/events",
+            new { events = states.Select(state => new { data = new { item = 1, state } }) }
+        );
+
+        await SaveAsync("batched-stock", "{ topic: batched-stock, keys: [item] }");
+
+        Assert.Equal("\"b\"", await ReadAsync("batched-stock", "item=1"));
+    }
+
+    [Fact]
     public async Task A_topic_that_gets_little_for_long_makes_few_files_and_versions()
     {
         const int Times = 14;
