@@ -18,10 +18,12 @@ internal sealed record FeatureRequestRows(
 {
     private readonly Dictionary<string, RowKeys> _keys = [];
 
-    /// <summary>Their keys in some columns.</summary>
-    public RowKeys KeysOf(IReadOnlyList<string> columns)
+    /// <summary>Returns the rows' keys. Text is converted to the type of the view's key column, as in an online read.</summary>
+    /// <param name="columns">The rows' key columns.</param>
+    /// <param name="kinds">The types of the view's key columns.</param>
+    public RowKeys KeysOf(IReadOnlyList<string> columns, IReadOnlyList<ColumnKind> kinds)
     {
-        var name = string.Join('\n', columns);
+        var name = string.Join('\n', columns.Select((column, i) => $"{kinds[i]} {column}"));
         if (_keys.TryGetValue(name, out var known))
             return known;
         int[] places =
@@ -30,8 +32,13 @@ internal sealed record FeatureRequestRows(
         ];
         return _keys[name] = new RowKeys(
             new FeatureKeys([.. places.Select(place => Schema[place])]),
-            [.. places.Select(place => Columns[place])],
+            [.. places.Select((place, i) => Spell(Columns[place], kinds[i]))],
             Rows
         );
     }
+
+    private static ColumnBatch Spell(ColumnBatch keys, ColumnKind kind) =>
+        keys.Texts is { } texts && kind is not ColumnKind.Text
+            ? new ColumnBatch { Texts = [.. texts.Select(text => ServedView.Spell(text, kind))] }
+            : keys;
 }

@@ -165,6 +165,7 @@ public sealed class FeatureViews(
         return new LookedUpView(
             $"View {view.Id} (dataset {view.Table!.Id})",
             columns,
+            [.. view.Plan!.Keys.Select(key => key.Kind)],
             view.Plan!.Reader,
             asked,
             notes,

@@ -9,6 +9,7 @@ namespace OrleansMl.Services.Features;
 /// <summary>Features that are found by key and time.</summary>
 /// <param name="source">What the view's rows come from, for people.</param>
 /// <param name="columns">What it adds.</param>
+/// <param name="keyKinds">The types of the view's key columns.</param>
 /// <param name="reader">Reads the view.</param>
 /// <param name="asked">Places of the features in it, in the columns' order.</param>
 /// <param name="notes">The rows of its table that it could not use or treats specially.</param>
@@ -17,6 +18,7 @@ namespace OrleansMl.Services.Features;
 internal sealed class LookedUpView(
     string source,
     IReadOnlyList<DatasetColumn> columns,
+    IReadOnlyList<ColumnKind> keyKinds,
     FeatureReader reader,
     int[] asked,
     IReadOnlyList<FeatureViewNote> notes,
@@ -70,7 +72,7 @@ internal sealed class LookedUpView(
             found[i] = ColumnBatch.Of(Columns[i].Kind, rows.Rows);
         var sink = new ColumnSink(found);
         var counts = new long[_counts.Length];
-        var keyed = rows.KeysOf(_origin.Keys);
+        var keyed = rows.KeysOf(_origin.Keys, keyKinds);
         var ownTimes = FindOwnEventTimes(rows);
         // Rows are visited by key, so the next row often needs the same timelines.
         (int Row, KeyTimelines? Timelines) previous = (-1, null);

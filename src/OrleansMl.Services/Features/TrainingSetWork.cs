@@ -25,7 +25,7 @@ public sealed class TrainingSetWork(
     public const string Kind = "training-set";
 
     /// <summary>Is raised when the same inputs would give other values, so that cached training sets are computed again.</summary>
-    public const int Version = 2;
+    public const int Version = 3;
 
     // Of a shard's rows, what is joined at a time.
     private const int TogetherBytes = 64 << 20;

@@ -168,6 +168,19 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
+    public async Task A_training_row_with_a_text_key_finds_the_same_entity_as_an_online_read()
+    {
+        await ImportAsync("w-clients", "id,visits", "7,30", "12,40");
+        await ImportAsync("w-visits", "id,paid", "007,5", "12.0,6", "guest,7");
+        await SaveAsync("w-clients", "{ dataset: w-clients, keys: [id] }");
+
+        var joined = await JoinAsync("w-visits", "features: [w-clients]");
+
+        Assert.Equal("30", await ReadAsync("w-clients", "id=007"));
+        Assert.Equal(["30", "40", ""], Column(joined, "visits"));
+    }
+
+    [Fact]
     public async Task An_error_is_printed_once()
     {
         var view = await WriteAsync("w-wrong.yaml", "{ dataset: w-none, keys: [id], valid: 1d }");

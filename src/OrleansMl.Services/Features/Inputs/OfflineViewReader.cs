@@ -39,17 +39,7 @@ internal sealed class OfflineViewReader(
 
     private FeatureRequestRows Ask(LookupRows rows)
     {
-        var kinds = ViewLookup.KeyKindsOf(view);
-        ColumnBatch[] keys =
-        [
-            .. rows.Keys.Select(
-                (key, i) =>
-                    new ColumnBatch
-                    {
-                        Texts = Array.ConvertAll(key, text => ServedView.Spell(text, kinds[i])),
-                    }
-            ),
-        ];
+        ColumnBatch[] keys = [.. rows.Keys.Select(key => new ColumnBatch { Texts = key })];
         if (rows.OwnTimes is not { } ownTimes)
             return new FeatureRequestRows(_keys, keys, rows.Count, rows.Times);
 
