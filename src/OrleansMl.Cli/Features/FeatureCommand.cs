@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
@@ -97,9 +98,9 @@ internal static class FeatureCommand
             "The entity to look up: one value for each key of the feature view.",
             arity: ArgumentArity.OneOrMore
         );
-        var at = command.Option<DateTimeOffset?>(
+        var at = command.Option<string?>(
             "--at TIME",
-            "Read the values as of this time. Default: now."
+            "Read the values as of this time, which is in UTC unless it has an offset. Default: now."
         );
         command.Examples($"oml feature read {Example} carrier=Kite");
         return command.Shows(
@@ -112,7 +113,7 @@ internal static class FeatureCommand
                             .Select(Pair)
                             .ToDictionary(pair => pair.Key, pair => (object?)pair.Value),
                     ],
-                    session.Get(at),
+                    ParseTime(session.Get(at)),
                     session.Stopping
                 ),
             (session, read) =>
@@ -170,6 +171,23 @@ internal static class FeatureCommand
             await session.Client.Features.DeleteAsync(view, session.Stopping);
             session.Result(new { deleted = true }, $"deleted feature view {view}");
         });
+    }
+
+    // Date columns are read as UTC, so the local time zone must not shift the time.
+    private static DateTimeOffset? ParseTime(string? text)
+    {
+        if (text is null)
+            return null;
+        return DateTimeOffset.TryParse(
+            text,
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var time
+        )
+            ? time
+            : throw new InvalidInputException(
+                $"--at: expected a time such as 2025-03-31 or 2025-03-31T14:05:00+02:00, got '{text}'."
+            );
     }
 
     private static KeyValuePair<string, string> Pair(string text)

@@ -132,7 +132,7 @@ internal static class FeatureEndpoints
         FeatureStore.RequireRows(body.Rows.Count);
         RequireViews(context, body.Features);
         var reading = await store.FindAsync(body.Features, context.RequestAborted);
-        var at = store.MomentOf(body.At);
+        var at = store.MomentOf(ToUtc(body.At));
         // Whole before it is sent: what can't be read is an error, and no half of an answer.
         using var json = new PooledBufferWriter(FirstBuffer);
         var sink = new JsonFeatureSink(reading, json);
@@ -150,6 +150,15 @@ internal static class FeatureEndpoints
         context.Response.ContentLength = json.Written.Length;
         await context.Response.BodyWriter.WriteAsync(json.Written, context.RequestAborted);
     }
+
+    // A time without an offset is UTC, like the values of date columns.
+    private static DateTimeOffset? ToUtc(DateTime? time) =>
+        time switch
+        {
+            null => null,
+            { Kind: DateTimeKind.Local } local => new DateTimeOffset(local.ToUniversalTime()),
+            { } utc => new DateTimeOffset(utc.Ticks, TimeSpan.Zero),
+        };
 
     /// <summary>Checks that the caller may read the view of each requested feature.</summary>
     internal static void RequireViews(HttpContext context, IReadOnlyList<string> features)

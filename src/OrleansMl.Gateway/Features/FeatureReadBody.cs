@@ -11,6 +11,6 @@ internal sealed record FeatureReadBody
     /// <summary>Whose: an object of keys each.</summary>
     public required IReadOnlyList<IReadOnlyDictionary<string, JsonElement>> Rows { get; init; }
 
-    /// <summary>As they were known at this moment; null: now.</summary>
-    public DateTimeOffset? At { get; init; }
+    /// <summary>The time of the read; null: now. A <see cref="DateTimeOffset"/> would take a time without an offset for the silo's local time.</summary>
+    public DateTime? At { get; init; }
 }
