@@ -21,7 +21,7 @@ public sealed record FlowBackfill
     [Id(3)]
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>The end of the time range; null for the current time.</summary>
+    /// <summary>The end of the time range. If it is null or in the future, the range ends at the current time.</summary>
     [Id(4)]
     public DateTimeOffset? Until { get; init; }
 

@@ -444,11 +444,14 @@ internal sealed class FlowGrain(
                     : "The backfill needs a start time. Specify it in the option 'from'."
             );
 
+        // A future run that is executed now would have the scheduled run's id, and would therefore replace it.
+        var now = Now;
+        var until = backfill.Until is { } given && given < now ? given : now;
         return
         [
             .. Times(timetable)
                 .Next(from.AddTicks(-1), BackfillDocument.MostRuns + 1)
-                .TakeWhile(time => time <= (backfill.Until ?? Now))
+                .TakeWhile(time => time <= until)
                 .Select(time => ($"{time:O}", time)),
         ];
     }

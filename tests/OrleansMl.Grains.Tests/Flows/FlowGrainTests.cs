@@ -9,6 +9,7 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Flows;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Tests.Datasets;
 using OrleansMl.Grains.Tests.Operations;
@@ -339,6 +340,23 @@ public sealed class FlowGrainTests
                     ),
                 phase
             );
+    }
+
+    [Fact]
+    public async Task A_backfill_leaves_future_times_to_the_schedule()
+    {
+        await using var world = await StartAsync(slots: 0);
+        await SetAsync(world, Clock);
+        var now = world.Cluster.Time.GetUtcNow();
+        var range = new FlowBackfill { From = now.AddHours(-1), Until = now.AddDays(1) };
+
+        var fill = await Flow(world).BackfillAsync(range, GrainCluster.Cancel);
+
+        var document = JsonSerializer.Deserialize<BackfillDocument>(
+            (await world.GetAsync(fill)).Spec.Document,
+            ContractsJson.Options
+        )!;
+        Assert.InRange(document.Causes[^1].Due, now - Ten, world.Cluster.Time.GetUtcNow());
     }
 
     [Fact]
