@@ -191,6 +191,7 @@ internal sealed class FlowGrain(
                 $"The backfill option 'parallel' must be 1 to {MaxParallel} concurrent runs, got {backfill.Parallel}."
             );
 
+        RequireMatchingRange(backfill);
         if (backfill.Dataset is not null)
             projects.Require(Name, ResourceUse.Read(ResourceKind.Dataset, backfill.Dataset));
 
@@ -434,6 +435,18 @@ internal sealed class FlowGrain(
             Cause = cause,
             Due = due,
         };
+
+    private static void RequireMatchingRange(FlowBackfill backfill)
+    {
+        if (backfill.Dataset is not null && (backfill.From ?? backfill.Until) is not null)
+            throw new InvalidInputException(
+                "A backfill of a dataset selects versions by number, not by time. Remove the options 'from' and 'until', and specify a range of versions instead."
+            );
+        if (backfill.Dataset is null && (backfill.FirstVersion > 1 || backfill.LastVersion > 0))
+            throw new InvalidInputException(
+                "The backfill has a range of dataset versions, but no dataset. Specify the dataset in the option 'dataset'."
+            );
+    }
 
     private List<(string Cause, DateTimeOffset Due)> GetBackfillTimes(FlowBackfill backfill)
     {

@@ -360,6 +360,22 @@ public sealed class FlowGrainTests
     }
 
     [Fact]
+    public async Task A_backfill_rejects_a_range_that_it_would_ignore()
+    {
+        await using var world = await StartAsync(slots: 0);
+        var people = world.Cluster.Dataset("people");
+        await people.CommitAsync(TestDatasets.Commit("a"), GrainCluster.Cancel);
+        await SetAsync(world, Clock);
+        var times = new FlowBackfill { From = world.Cluster.Time.GetUtcNow().AddHours(-1) };
+        FlowBackfill[] mixed = [times with { Dataset = "people" }, times with { LastVersion = 1 }];
+
+        foreach (var backfill in mixed)
+            await Assert.ThrowsAsync<InvalidInputException>(() =>
+                Flow(world).BackfillAsync(backfill, GrainCluster.Cancel)
+            );
+    }
+
+    [Fact]
     public async Task What_became_due_while_the_machine_slept_runs_when_it_wakes()
     {
         await using var world = await StartAsync(slots: 0);
