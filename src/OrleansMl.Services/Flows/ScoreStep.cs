@@ -60,6 +60,7 @@ public sealed class ScoreStep(
             is not null;
         if (
             !isBegun
+            && call.MayReuse
             && await CallAsync(() => submission.FindDoneAsync(call.Document, stop))
                 is { Lineage: { } lineage } there
         )

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Cases.Tests.Features;
@@ -70,6 +71,7 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
         );
 
         await AssertUnusualRowsAreReportedAsync("pit1");
+        await AssertUncachedStepScoresAgainAsync("pit1");
     }
 
     [Fact]
@@ -164,6 +166,21 @@ public sealed class PointInTimeTests(CasesSilo silo) : FeatureCases(silo)
                 .Skip(1)
                 .Select(line => line.Split(',')),
         ];
+
+    private async Task AssertUncachedStepScoresAgainAsync(string model)
+    {
+        var job = await File.ReadAllTextAsync(await DocumentAsync(model, "batch.yaml"), Token);
+        var flow = await WriteAsync(
+            $"{model}-again.yaml",
+            $"steps: {{ again: {{ do: score, cache: false, with: {job.Trim()} }} }}"
+        );
+        (await Silo.Oml("flow", "set", $"{model}-again", flow)).Done();
+
+        var ended = (await Silo.Oml("flow", "run", $"{model}-again", "--json")).Done().Json;
+
+        var run = ended.GetProperty("result").Deserialize<FlowRun>(ContractsJson.Options)!;
+        Assert.False(Assert.Single(run.Steps).IsCached);
+    }
 
     private async Task AssertUnusualRowsAreReportedAsync(string model)
     {
