@@ -93,7 +93,9 @@ public sealed class StepValues
         {
             List<JsonProperty> properties =
                 value.ValueKind is JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
-            var place = properties.FindIndex(property => AreAlike(property.Name, part));
+            var place = properties.FindIndex(property => property.Name == part);
+            if (place < 0)
+                place = properties.FindIndex(property => AreAlike(property.Name, part));
             value =
                 place >= 0
                     ? properties[place].Value

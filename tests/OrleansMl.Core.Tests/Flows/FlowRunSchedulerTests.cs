@@ -247,6 +247,17 @@ public sealed class FlowRunSchedulerTests
     }
 
     [Fact]
+    public void A_name_means_the_value_with_exactly_that_spelling_if_there_is_one()
+    {
+        var course = Course("{ parameters: { N: 1000, n: 5 }, steps: { a: { do: x } } }");
+
+        var values = Assert.Single(course.Next()).Values;
+
+        Assert.Equal(1000, values.Find("parameters.N").GetInt32());
+        Assert.Equal(5, values.Find("parameters.n").GetInt32());
+    }
+
+    [Fact]
     public void The_reference_in_the_documentation_is_what_is_read() =>
         RepositoryFiles.AssertKeys("flow.md", typeof(FlowDocument));
 
