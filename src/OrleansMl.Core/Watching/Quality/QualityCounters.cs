@@ -60,8 +60,9 @@ public sealed record QualityCounters
         if (prediction.Label is null)
             return Number(prediction.Number ?? double.NaN, label, actual);
         // Classes that are numbers may be told as such.
-        if ((label ?? actual?.ToString("R", CultureInfo.InvariantCulture)) is not { } truth)
+        if ((label ?? actual?.ToString("R", CultureInfo.InvariantCulture)) is not { } reported)
             return null;
+        var truth = ClassSpelling.Match(prediction, reported);
         var isRight = prediction.Label == truth;
         var tally = new QualityCounters
         {

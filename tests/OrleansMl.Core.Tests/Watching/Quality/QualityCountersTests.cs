@@ -22,6 +22,28 @@ public sealed class QualityCountersTests
         Assert.Null(QualityMeasures.Of(tally, WatchMeasure.MeanAbsoluteError));
     }
 
+    [Theory]
+    [InlineData("true", "false", "yes", 0.8)]
+    [InlineData("true", "false", "True", 0.8)]
+    [InlineData("true", "false", "0", 0.2)]
+    [InlineData("ja", "nein", "NEIN", 0.2)]
+    [InlineData("3", "7", "3.0", 0.8)]
+    [InlineData("N", "F", "no", QualityCounters.LeastProbability)]
+    public void Ground_truth_in_another_spelling_counts_for_its_class(
+        string predicted,
+        string other,
+        string reported,
+        double probability
+    )
+    {
+        var prediction = Class(predicted, (predicted, 0.8), (other, 0.2));
+
+        var tally = QualityCounters.Of(prediction, reported, null)!;
+
+        Assert.Equal(probability > 0.5 ? 1 : 0, tally.Correct);
+        Assert.Equal(-Math.Log(probability), tally.LogLoss, 1e-12);
+    }
+
     [Fact]
     public void Numbers_are_measured_as_by_hand()
     {
