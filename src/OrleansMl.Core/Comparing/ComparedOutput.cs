@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -89,9 +90,13 @@ internal sealed record ComparedOutput(
     public ScoredPrediction? Judge(PredictedValue answer, ColumnBatch truths, int row)
     {
         if (answer.Label is not null)
-            return CategoryText.Of(Truth, truths, row) is { } label
-                ? JudgeClass(answer, Spell(label, answer))
-                : null;
+        {
+            var label =
+                CategoryText.Of(Truth, truths, row)
+                ?? NumberOf(truths, row)?.ToString(CultureInfo.InvariantCulture);
+            return label is null ? null : JudgeClass(answer, Spell(label, answer));
+        }
+
         var truth = NumberOf(truths, row);
         if (QualityCounters.Of(answer, null, truth) is not { } tally)
             return null;
@@ -114,7 +119,11 @@ internal sealed record ComparedOutput(
         new(QualityCounters.Of(answer, truth, null)!)
         {
             Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, truth, null),
-            Outcome = ClassOutcome.Of(answer, truth, PositiveClass),
+            Outcome = ClassOutcome.Of(
+                answer,
+                truth,
+                PositiveClass is null ? null : ClassSpelling.Match(answer, PositiveClass)
+            ),
         };
 
     private ComparedOutput WithBaseline(OutputSummary? trained)
@@ -162,18 +171,18 @@ internal sealed record ComparedOutput(
         };
     }
 
-    // Truth values that were learnt as such are called true and false, by other tools 1 and 0, whatever words the data has for them.
+    /// <summary>Returns a true label as the model spells it: the classes may have been renamed at import, or be other words for true and false.</summary>
     private string Spell(string label, PredictedValue answer)
     {
-        var (no, yes) = answer.Label switch
-        {
-            "true" or "false" => ("false", "true"),
-            "1" or "0" when Truth.Kind is ColumnKind.Boolean => ("0", "1"),
-            _ => (label, label),
-        };
-        return answer.Probabilities?.ContainsKey(label) == true ? label
-            : label == CategoryText.Of(Truth, value: true) || label == "1" ? yes
-            : label == CategoryText.Of(Truth, value: false) || label == "0" ? no
-            : label;
+        if (Signature.ClassLabels.Contains(label))
+            return label;
+        if (
+            Truth.Kind is ColumnKind.Boolean
+            && answer is { Probabilities: null, Label: { } predicted }
+            && ClassSpelling.ReadBoolean(predicted) is { } value
+            && label == CategoryText.Of(Truth, value)
+        )
+            return predicted;
+        return ClassSpelling.Match(answer, Signature.LabelOf(label));
     }
 }

@@ -1,0 +1,73 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Watching.Quality;
+
+namespace OrleansMl.Core.Tests.Comparing;
+
+public sealed class ComparedOutputTests
+{
+    [Theory]
+    [InlineData("nein", "ja", "false", "true")]
+    [InlineData("nein", "ja", "Nein", "Ja")]
+    [InlineData("no", "yes", "nein", "ja")]
+    [InlineData("False", "True", "false", "true")]
+    [InlineData("0", "1", "non", "oui")]
+    public void A_boolean_column_matches_the_classes_in_any_spelling(
+        string no,
+        string yes,
+        string columnNo,
+        string columnYes
+    )
+    {
+        var output = Output(ColumnKind.Boolean, [no, yes]);
+        output = output with
+        {
+            Truth = output.Truth with { TruthWords = [columnNo, columnYes] },
+            PositiveClass = "true",
+        };
+        var truths = new ColumnBatch { Booleans = [true, false] };
+
+        var right = output.Judge(Predict(yes, no), truths, 0)!.Value;
+        var wrong = output.Judge(Predict(yes, no), truths, 1)!.Value;
+        var labelOnly = output.Judge(new PredictedValue { Label = yes }, truths, 0)!.Value;
+
+        Assert.Equal(1, right.Tally.Correct);
+        Assert.Equal(right.Outcome!.Positive, right.Outcome.Target);
+        Assert.Equal(-Math.Log(0.2), wrong.Tally.LogLoss, 1e-12);
+        Assert.Equal(1, labelOnly.Tally.Correct);
+    }
+
+    [Fact]
+    public void Renamed_classes_match_their_original_values_in_a_float_column()
+    {
+        var output = Output(ColumnKind.Number, ["early", "late"]);
+        output = output with { Signature = output.Signature with { ClassValues = ["0", "1"] } };
+        var truths = new ColumnBatch { Numbers = [1, double.NaN] };
+
+        Assert.Equal(1, output.Judge(Predict("late", "early"), truths, 0)!.Value.Tally.Correct);
+        Assert.Null(output.Judge(Predict("late", "early"), truths, 1));
+    }
+
+    private static ComparedOutput Output(ColumnKind kind, string[] classes) =>
+        new(
+            "y",
+            new DatasetColumn { Name = "y", Kind = kind },
+            null,
+            new ModelSignature
+            {
+                Inputs = [],
+                Outputs = [],
+                ClassLabels = classes,
+            }
+        );
+
+    private static PredictedValue Predict(string label, string other) =>
+        new()
+        {
+            Label = label,
+            Confidence = 0.8,
+            Probabilities = new Dictionary<string, double> { [label] = 0.8, [other] = 0.2 },
+        };
+}
