@@ -56,7 +56,7 @@ public static class PredictedValues
                     return Binary(
                         output,
                         Beside(outputs, output.Name[..^ProbabilitySuffix.Length]),
-                        signature.ClassLabels.Count == 2 ? signature.ClassLabels : ["false", "true"]
+                        BinaryLabels(signature)
                     );
             }
             var scores = outputs.FirstOrDefault(output =>
@@ -197,6 +197,15 @@ public static class PredictedValues
         signature.ClassLabels.Count == classes
             ? signature.ClassLabels
             : [.. Enumerable.Range(0, classes).Select(i => $"{i}")];
+
+    // If a model also has a category output, the signature's labels belong to that output.
+    private static IReadOnlyList<string> BinaryLabels(ModelSignature signature) =>
+        signature.ClassLabels.Count == 2
+        && !signature.Outputs.Any(output =>
+            output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
+        )
+            ? signature.ClassLabels
+            : ["false", "true"];
 
     private static bool IsScore(InferenceTensor tensor) =>
         tensor.Datatype is "FP32" or "FP64" or "FP16" && tensor.Shape.Count > 0;

@@ -40,6 +40,33 @@ public sealed class PredictedValuesTests
     }
 
     [Fact]
+    public void A_binary_output_does_not_take_the_labels_of_a_category_output()
+    {
+        var signature = Signature("binary", "big", "small") with
+        {
+            Outputs =
+            [
+                new TensorSignature
+                {
+                    Name = "size_probabilities",
+                    Datatype = "FP32",
+                    Shape = [-1, 2],
+                },
+            ],
+        };
+
+        var values = PredictedValues.Read(
+            signature,
+            [
+                Floats("late_probability", [1], 0.8f),
+                Floats("size_probabilities", [1, 2], 0.6f, 0.4f),
+            ]
+        );
+
+        Assert.Equal("true", Assert.Single(values).Label);
+    }
+
+    [Fact]
     public void A_foreign_ones_scores_are_probabilities_only_when_they_look_like_some()
     {
         var signature = Signature("unknown", "a", "b");
