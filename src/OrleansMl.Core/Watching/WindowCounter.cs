@@ -1,3 +1,4 @@
+using System.Numerics;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Serving;
@@ -95,6 +96,15 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         }
     }
 
+    // A step that shares a factor with an image's size would always land on the same color channel or the same columns.
+    private static int SamplingStep(int width)
+    {
+        var step = Math.Max(1, width / ElementsPerRow);
+        while (step > 1 && !BigInteger.GreatestCommonDivisor(step, width).IsOne)
+            step++;
+        return step;
+    }
+
     private void AddCategories(
         int index,
         InferenceTensor tensor,
@@ -141,7 +151,7 @@ internal sealed class WindowCounter(VersionProfile profile, long window)
         var feature = profile.Features[index];
         var counter = _features[index];
         var data = tensor.Data.Span;
-        var step = Math.Max(1, width / ElementsPerRow);
+        var step = SamplingStep(width);
         var (sum, count, largest) = (0.0, 0, double.NegativeInfinity);
         for (var i = 0; i < width; i += step)
         {

@@ -228,6 +228,35 @@ public sealed class VersionCounterTests
         );
     }
 
+    [Fact]
+    public void A_large_image_is_sampled_evenly_over_its_color_channels()
+    {
+        var image = new FeatureProfile
+        {
+            Name = "image",
+            IsOutput = false,
+            Datatype = "UINT8",
+            IsCategory = false,
+        };
+        var counter = new VersionCounter(WatchWorld.Profile() with { Features = [image] }, 2);
+        byte[] red =
+        [
+            .. Enumerable.Range(0, 64 * 64 * 3).Select(i => (byte)(i % 3 == 0 ? 255 : 0)),
+        ];
+
+        counter.Add(
+            WatchWorld.Call(1) with
+            {
+                Inputs = [WatchWorld.Data("image", "UINT8", red, 1, 64, 64, 3)],
+                Outputs = [],
+            },
+            null
+        );
+
+        var counts = Counts(counter).Features[0];
+        Assert.InRange(counts.Sum / counts.Count, 84, 86);
+    }
+
     private static WindowCounts Counts(VersionCounter counter) =>
         Assert.Single(counter.Report("s")!.Windows);
 
