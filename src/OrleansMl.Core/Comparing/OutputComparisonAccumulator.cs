@@ -6,7 +6,11 @@ namespace OrleansMl.Core.Comparing;
 
 /// <summary>Sums up two models' answers of one output: on all rows, and slice by slice. Not thread-safe.</summary>
 /// <param name="slices">The names of the expressions that part the rows.</param>
-internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
+/// <param name="columns">The slices whose expression is a column's name; their values 0 and 1 are not the results of a condition.</param>
+internal sealed class OutputComparisonAccumulator(
+    IReadOnlyList<string> slices,
+    IReadOnlyList<string> columns
+)
 {
     /// <summary>The name of the slice that has every row.</summary>
     public const string All = "all";
@@ -44,11 +48,12 @@ internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
     public IEnumerable<SliceScore> ToScores() =>
         slices.SelectMany((name, i) => Scores(name, _values[i])).Prepend(_all.ToScore());
 
-    private static IEnumerable<SliceScore> Scores(
+    private IEnumerable<SliceScore> Scores(
         string name,
         Dictionary<string, SliceComparisonAccumulator> values
     ) =>
-        values.Keys.All(value => value is Missing or "0" or "1" or "0.0" or "1.0")
+        !columns.Contains(name)
+        && values.Keys.All(value => value is Missing or "0" or "1" or "0.0" or "1.0")
             ?
             [
                 (
