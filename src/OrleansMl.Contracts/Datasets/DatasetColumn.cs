@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>One column of a dataset's schema.</summary>
@@ -28,4 +30,9 @@ public sealed record DatasetColumn
     /// <summary>The feature that filled the column in a point-in-time join; null if the column belongs to the source table.</summary>
     [Id(5)]
     public FeatureOrigin? Feature { get; init; }
+
+    /// <summary>The unit that the import removed from the column's numbers, such as <c>%</c>, <c>€</c> or <c>kg</c>; null if no unit was recorded.</summary>
+    [Id(6)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Unit { get; init; }
 }

@@ -17,6 +17,9 @@ public sealed record TableRequest
     /// <summary>The missing-value words of an earlier import, which apply in addition to those in <see cref="Options"/>.</summary>
     public TableOptions? Inherited { get; init; }
 
+    /// <summary>The columns of the model's training data, whose units are compared with the file's; empty if they are unknown.</summary>
+    public IReadOnlyList<DatasetColumn> TrainingColumns { get; init; } = [];
+
     /// <summary>Names that the file's columns may have, as a model's signature knows them: they tell the line of names from a row.</summary>
     public IReadOnlyList<string> ExpectedNames { get; init; } = [];
 }

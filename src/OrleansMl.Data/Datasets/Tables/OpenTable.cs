@@ -11,6 +11,7 @@ internal sealed class OpenTable : ITable
     private readonly TextTable _table;
     private readonly DataOptions _limits;
     private readonly List<string> _columnNotes = [];
+    private readonly List<string> _warnings = [];
 
     public OpenTable(TableRequest request, DataOptions limits)
     {
@@ -32,13 +33,15 @@ internal sealed class OpenTable : ITable
             schema.Add(new DatasetColumn { Name = name, Kind = reading.Kind });
             if (reading is { Kind: not ColumnKind.Text, Note: { } note } && expected.Contains(name))
                 _columnNotes.Add($"column '{name}': {note}");
+            if (expected.Contains(name) && FindUnitWarning(request, name, c) is { } warning)
+                _warnings.Add(warning);
         }
         Schema = schema;
     }
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 
-    public IReadOnlyList<string> Reading => [.. _table.Notes(), .. _columnNotes];
+    public IReadOnlyList<string> Reading => [.. _warnings, .. _table.Notes(), .. _columnNotes];
 
     public IEnumerable<TableBatch> Read(
         IReadOnlyList<TableColumn> columns,
@@ -99,6 +102,14 @@ internal sealed class OpenTable : ITable
     }
 
     public void Dispose() { }
+
+    private string? FindUnitWarning(TableRequest request, string name, int column)
+    {
+        var trained = request.TrainingColumns.FirstOrDefault(known => known.Name == name);
+        return trained is null or { Kind: ColumnKind.Number or ColumnKind.Integer }
+            ? UnitWarnings.Find(name, _table.FactsOf(column), trained, "the training data")
+            : null;
+    }
 
     // A question about a column is asked when it is read, if it is.
     private ColumnReading Guess(string name, int column)

@@ -11,6 +11,8 @@ namespace OrleansMl.Data.Datasets.Tables;
 /// </summary>
 internal sealed class TextSource : IRowSource
 {
+    private const int MaxUnitWarnings = 10;
+
     private readonly DatasetImportRequest _request;
     private readonly DataOptions _options;
     private readonly byte?[] _splits;
@@ -65,6 +67,7 @@ internal sealed class TextSource : IRowSource
                 Name = _table.Names[c],
                 Kind = readings[c].Kind,
                 TruthWords = readings[c].TruthWords,
+                Unit = readings[c].Sign ?? readings[c].Unit,
             }),
         ];
         BytesTotal = request.Files.Sum(f => new FileInfo(f.Path).Length);
@@ -78,7 +81,8 @@ internal sealed class TextSource : IRowSource
 
     public long BytesRead => _bytesBefore + (_file?.FilePosition ?? 0);
 
-    public IReadOnlyList<string> Reading => _reading.ToSentences();
+    public IReadOnlyList<string> Reading =>
+        [.. _reading.ToSentences(), .. FindUnitWarnings().Take(MaxUnitWarnings)];
 
     public TableOptions? Layout { get; }
 
@@ -163,6 +167,21 @@ internal sealed class TextSource : IRowSource
             lines[rows++] = file.Line;
         }
         return rows;
+    }
+
+    private IEnumerable<string> FindUnitWarnings()
+    {
+        var parent = _request.AppendTo;
+        foreach (var (column, place) in Schema.Zip(_kept))
+        {
+            if (column.Kind is not (ColumnKind.Number or ColumnKind.Integer))
+                continue;
+
+            var stored = parent?.Schema.FirstOrDefault(known => known.Name == column.Name);
+            var facts = _table.FactsOf(place);
+            if (UnitWarnings.Find(column.Name, facts, stored, "the existing rows") is { } warning)
+                yield return warning;
+        }
     }
 
     // What a row is called: its first text.

@@ -26,14 +26,15 @@ internal sealed class FilePredictions(
     {
         var (version, _) = await service.DescribeAsync(model, reference, context);
         var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
-        var (inherited, notes) = await missingWords.FindAsync(version, context.RequestAborted);
+        var training = await missingWords.FindAsync(version, context.RequestAborted);
 
         using var slot = await slots.TakeAsync(context.RequestAborted);
         using var folder = spool.CreateFolder();
         var request = await TableUpload.ReceiveAsync(spool, folder, context) with
         {
             ExpectedNames = TableInputs.Names(callers),
-            Inherited = inherited,
+            Inherited = training.Options,
+            TrainingColumns = training.Columns,
         };
         using var table = await ScoringCalls.OffPoolAsync(
             () => reader.Open(request),
@@ -41,7 +42,7 @@ internal sealed class FilePredictions(
         );
         var scored = new ScoredTable(
             new RowSource($"'{request.File.Name}'", table.Schema) { IsFile = true },
-            [.. table.Reading, .. notes],
+            [.. table.Reading, .. training.Notes],
             columns => ReadAsync(table, columns, context.RequestAborted)
         );
         await stream.WriteAsync(version, scored, context);

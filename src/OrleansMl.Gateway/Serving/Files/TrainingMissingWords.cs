@@ -9,7 +9,7 @@ namespace OrleansMl.Gateway.Serving.Files;
 
 /// <summary>
 /// Looks up how a version's training data marked missing values, so that a placeholder such as -999 in a file is not scored as a
-/// number. Thread-safe.
+/// number. It also finds the units of the training data's columns. Thread-safe.
 /// </summary>
 internal sealed class TrainingMissingWords(
     IModelSource models,
@@ -17,45 +17,46 @@ internal sealed class TrainingMissingWords(
     TimeProvider time
 )
 {
-    private const int MaxCached = 4096;
+    private const int MaxCached = 256;
 
     /// <summary>Loaded models keep serving while the database is unavailable, so the lookup must not wait for it.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<ModelVersionId, TableOptions?> _cache = new();
+    private readonly ConcurrentDictionary<ModelVersionId, TrainingImport> _cache = new();
 
-    /// <summary>Returns the options to read a file with, and what to tell the user about them.</summary>
-    public async Task<(TableOptions? Options, IEnumerable<string> Notes)> FindAsync(
+    /// <summary>Returns how the version's training data was read. If the lookup fails, the result has only a note that says so.</summary>
+    public async Task<TrainingImport> FindAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
     {
-        if (_cache.TryGetValue(version, out var options))
-            return (options, Describe(options));
+        if (_cache.TryGetValue(version, out var import))
+            return import;
 
         try
         {
-            options = await FetchAsync(version, cancellationToken)
+            import = await FetchAsync(version, cancellationToken)
                 .WaitAsync(Timeout, time, cancellationToken);
         }
         catch (Exception error)
             when (error is TimeoutException or UnavailableException or OrleansException)
         {
-            return (
+            return new TrainingImport(
                 null,
+                [],
                 [
-                    "the import options of the training data could not be loaded. If the training data was imported with --missing or --keep-words, score the file again with the same options",
+                    "the import options of the training data could not be loaded, so the file's units were not checked. If the training data was imported with --missing or --keep-words, score the file again with the same options",
                 ]
             );
         }
 
         if (_cache.Count >= MaxCached)
             _cache.Clear();
-        _cache[version] = options;
-        return (options, Describe(options));
+        _cache[version] = import;
+        return import;
     }
 
-    private async Task<TableOptions?> FetchAsync(
+    private async Task<TrainingImport> FetchAsync(
         ModelVersionId version,
         CancellationToken cancellationToken
     )
@@ -63,14 +64,17 @@ internal sealed class TrainingMissingWords(
         // With feature views, Dataset is the joined training set.
         var lineage = (await models.FindVersionAsync(version, cancellationToken))?.Lineage;
         if ((lineage?.Data?.Source ?? lineage?.Dataset) is not { } id)
-            return null;
+            return new TrainingImport(null, [], []);
 
         var dataset = await grains
             .GetGrain<IDatasetGrain>(id.Name)
             .DescribeVersionAsync(id.Version, cancellationToken);
-        return dataset?.Form is { } form
+        var options = dataset?.Form is { } form
             ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
             : null;
+        // A private dataset does not reveal its units, which is different from having none.
+        var columns = dataset is { Policy: null } ? dataset.Schema : [];
+        return new TrainingImport(options, columns, [.. Describe(options)]);
     }
 
     private static IEnumerable<string> Describe(TableOptions? options) =>

@@ -1,0 +1,37 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Data.Datasets.Tables.Cells;
+
+namespace OrleansMl.Data.Datasets.Tables;
+
+/// <summary>Warns where dropping the units of a column's numbers can put values on different scales.</summary>
+internal static class UnitWarnings
+{
+    /// <summary>Returns the warning for a column that is read as numbers, or null if there is none.</summary>
+    /// <param name="name">The column's name.</param>
+    /// <param name="facts">What its cells contain.</param>
+    /// <param name="reference">The same column in the data that the new rows must match; null if there is no such column.</param>
+    /// <param name="referenceName">What the warning calls that data.</param>
+    public static string? Find(
+        string name,
+        ColumnTypeEvidence facts,
+        DatasetColumn? reference,
+        string referenceName
+    )
+    {
+        facts = facts.WithoutUnit;
+        var unit = facts.Sign ?? facts.Unit;
+        var hasNumbers = facts.NumbersWithPoint + facts.NumbersWithComma + facts.Measured > 0;
+        // Cells with several different units are rejected when they are read.
+        if (
+            reference is null
+            || !hasNumbers
+            || facts.OtherUnit is not null
+            || UnitText.AreSame(unit.AsSpan(), reference.Unit.AsSpan())
+        )
+            return null;
+
+        var found = unit is null ? "no unit" : $"the unit '{unit}'";
+        var expected = reference.Unit is null ? "no recorded unit" : $"the unit '{reference.Unit}'";
+        return $"warning: column '{name}' has {found} in the new rows, but {expected} in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
+    }
+}

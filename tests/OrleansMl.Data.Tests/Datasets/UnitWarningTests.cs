@@ -1,0 +1,88 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Data.Datasets.Tables;
+
+namespace OrleansMl.Data.Tests.Datasets;
+
+public sealed class UnitWarningTests : IDisposable
+{
+    private readonly Import _import = new();
+
+    public void Dispose() => _import.Dispose();
+
+    [Theory]
+    [InlineData("10% 25%", "0.1 0.25", "no unit in the new rows, but the unit '%'")]
+    [InlineData("0.1 0.25", "10% 25%", "the unit '%' in the new rows, but no recorded unit")]
+    [InlineData("$10 $25", "€10 €25", "the unit '€' in the new rows, but the unit '$'")]
+    [InlineData("10kg 25kg", "10g 25g", "the unit 'g' in the new rows, but the unit 'kg'")]
+    public async Task Scoring_and_appending_warn_about_another_unit(
+        string earlier,
+        string later,
+        string warning
+    )
+    {
+        var dataset = await ImportAsync(earlier);
+
+        Assert.Contains($"{warning} in the training data", Assert.Single(Score(dataset, later)));
+        Assert.Contains(
+            $"{warning} in the existing rows",
+            Assert.Single(await AppendAsync(dataset, later))
+        );
+    }
+
+    [Theory]
+    [InlineData("10% 25%", "5% 7%")]
+    [InlineData("10% 25%", "NA NA")]
+    [InlineData("$10 $25", "$5 7")]
+    [InlineData("0.1 0.25", "5 7")]
+    [InlineData("low high", "5% 7")]
+    public async Task Matching_units_empty_columns_and_text_get_no_warning(
+        string earlier,
+        string later
+    )
+    {
+        var dataset = await ImportAsync(earlier);
+
+        Assert.Empty(Score(dataset, later));
+        Assert.Empty(await AppendAsync(dataset, later));
+    }
+
+    private static List<string> Warnings(IEnumerable<string> notes) =>
+        [.. notes.Where(note => note.StartsWith("warning: ", StringComparison.Ordinal))];
+
+    private DatasetSourceFile Write(string cells) =>
+        _import.File(
+            "t.csv",
+            "name,x\n" + string.Concat(cells.Split(' ').Select((cell, i) => $"n{i},{cell}\n"))
+        );
+
+    private async Task<DatasetManifest> ImportAsync(string cells) =>
+        Import.Commit(await _import.RunAsync(Write(cells)));
+
+    private async Task<List<string>> AppendAsync(DatasetManifest dataset, string cells)
+    {
+        var result = await _import.RunAsync(
+            new DatasetImportRequest
+            {
+                Name = "d",
+                Files = [Write(cells)],
+                AppendTo = dataset,
+            }
+        );
+        return Warnings(result.Reading);
+    }
+
+    private List<string> Score(DatasetManifest dataset, string cells)
+    {
+        using var table = new OpenTable(
+            new TableRequest
+            {
+                File = Write(cells),
+                ExpectedNames = ["name", "x"],
+                TrainingColumns = dataset.Schema,
+            },
+            _import.Options
+        );
+        return Warnings(table.Reading);
+    }
+}
