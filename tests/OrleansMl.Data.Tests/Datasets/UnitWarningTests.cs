@@ -47,6 +47,23 @@ public sealed class UnitWarningTests : IDisposable
         Assert.Empty(await AppendAsync(dataset, later));
     }
 
+    [Theory]
+    [InlineData("0.1 0.2 0.3 10%", "mixes '10%' (line 5) with '0.1' (line 2)")]
+    [InlineData("5% 6% 7% 0.1", "mixes '5%' (line 2) with '0.1' (line 5)")]
+    [InlineData("$5 $6 $7 €8", "mixes '$5' (line 2) with '€8' (line 5)")]
+    public async Task Scoring_and_appending_warn_about_a_column_with_mixed_signs(
+        string cells,
+        string warning
+    )
+    {
+        var dataset = await ImportAsync("0.1 0.25");
+        // The conflict comes after the rows that an import inspects first.
+        _import.Options.InferenceRows = 2;
+
+        Assert.Contains(warning, Assert.Single(Score(dataset, cells)));
+        Assert.Contains(warning, Assert.Single(await AppendAsync(dataset, cells)));
+    }
+
     private static List<string> Warnings(IEnumerable<string> notes) =>
         [.. notes.Where(note => note.StartsWith("warning: ", StringComparison.Ordinal))];
 

@@ -142,6 +142,7 @@ internal sealed class ColumnDecisions
             Kind = set ?? (hasDecimals ? ColumnKind.Number : ColumnKind.Integer),
             Mark = mark,
             Sign = facts.Sign,
+            HasMixedSigns = facts.SignConflict is not null,
             Unit = facts.Unit,
             IsMarkSettled = _mark is not null || HasOwnMark(facts) || assumed is not null,
             Note =

@@ -26,6 +26,9 @@ internal sealed record ColumnReading
     /// <summary>The sign of percent or currency that its numbers carry.</summary>
     public string? Sign { get; init; }
 
+    /// <summary>Whether its numbers are known to have conflicting signs, which a warning reports.</summary>
+    public bool HasMixedSigns { get; init; }
+
     /// <summary>The unit that stands beside its numbers.</summary>
     public string? Unit { get; init; }
 

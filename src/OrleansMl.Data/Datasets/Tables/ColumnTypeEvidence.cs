@@ -60,6 +60,16 @@ internal sealed class ColumnTypeEvidence
 
     public CellPlace? OtherSign { get; private set; }
 
+    /// <summary>The first number with a percent or currency sign.</summary>
+    public CellPlace? FirstSigned { get; private set; }
+
+    /// <summary>The first number without a percent or currency sign.</summary>
+    public CellPlace? FirstUnsigned { get; private set; }
+
+    /// <summary>A number whose sign conflicts with <see cref="Sign"/>, or null. An amount may omit its currency, but 0.1 among percentages is ambiguous.</summary>
+    public CellPlace? SignConflict =>
+        OtherSign ?? (Sign == NumberText.Percent ? FirstUnsigned : null);
+
     /// <summary>The unit beside its numbers, where all that have one have the same.</summary>
     public string? Unit => _unit ?? (OtherUnit is null ? _measures?._unit : null);
 
@@ -161,8 +171,13 @@ internal sealed class ColumnTypeEvidence
         {
             Signed++;
             Sign ??= sign;
+            FirstSigned ??= CellPlace.Of(file, cell);
             if (sign != Sign)
                 OtherSign ??= CellPlace.Of(file, cell);
+        }
+        else
+        {
+            FirstUnsigned ??= CellPlace.Of(file, cell);
         }
         if (CountsUp || shape.Digits >= DigitsOfLong)
             AddWhole(cell, shape);

@@ -19,6 +19,9 @@ internal static class UnitWarnings
     )
     {
         facts = facts.WithoutUnit;
+        if (facts is { FirstSigned: { } first, SignConflict: { } other })
+            return $"warning: column '{name}' mixes '{first.Text}' (line {first.Line}) with '{other.Text}' (line {other.Line}). Percent and currency signs are ignored, not converted (10% is read as 10), so use one format throughout the column";
+
         var unit = facts.Sign ?? facts.Unit;
         var hasNumbers = facts.NumbersWithPoint + facts.NumbersWithComma + facts.Measured > 0;
         // Cells with several different units are rejected when they are read.

@@ -166,9 +166,9 @@ internal sealed class CellReader(
         return NumberText.TryParse(cell, reading.Mark, out value, out var sign) && FitsSign(sign);
     }
 
-    // Percents are all percents; of amounts, some may lack the currency.
+    // Percents are all percents; of amounts, some may lack the currency. A conflict after the first rows makes the import inspect all rows.
     private bool FitsSign(string? sign) =>
-        reading.IsSet
+        reading.HasMixedSigns
         || sign == reading.Sign
         || (sign is null && reading.Sign != NumberText.Percent);
 
