@@ -94,7 +94,9 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
     [Fact]
     public async Task The_labeled_dataset_prefers_human_labels_and_names_each_function_in_its_lineage()
     {
-        await ImportAsync("out-rows", Messages);
+        var file = await WriteAsync("out-rows.csv", string.Join('\n', Messages) + '\n');
+        string[] options = ["--validation=0", "--test=0", "--missing=-999"];
+        (await Silo.Oml(["dataset", "import", "out-rows", file, .. options])).Done();
         await _client.Labelings.SaveAsync(
             "out-shared",
             "{ dataset: out-rows, classes: [spam, other], text: text, functions: [{ name: win, keywords: [win], vote: spam }] }",
@@ -133,6 +135,10 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
             result.Dataset,
             (await _client.Labelings.ApplyAsync("out@1", cancellationToken: Token)).Dataset
         );
+
+        // Files that are scored by a model of these rows inherit the source's missing-value words.
+        var labeled = await _client.Datasets.GetVersionAsync("out-labeled", null, Token);
+        Assert.Equal("-999", Assert.Single(labeled.Form!.Missing!));
 
         var lineage = (await Silo.Oml("lineage", "data", "out-labeled")).Done().Out;
         Assert.Contains("function/out-shared:win@1", lineage);
