@@ -128,6 +128,7 @@ internal sealed class CheckedColumn
             : CategoryText.Of(column, values, row);
         // Truth values are counted as such, whatever their words.
         return text is null || Column.Kind is not ColumnKind.Boolean ? text
+            : values.Booleans is { } flags ? CategoryText.Of(null, flags[row])
             : text == CategoryText.Of(Column, value: true) ? "true"
             : text == CategoryText.Of(Column, value: false) ? "false"
             : text;
