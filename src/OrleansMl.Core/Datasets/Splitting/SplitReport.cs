@@ -55,9 +55,10 @@ public sealed class SplitReport(SplitPolicy policy, IReadOnlyList<DatasetColumn>
             notes.Add(
                 $"rows assigned to the training split because they{(policy is { Time: not null, Group: not null } ? " or other rows of their group" : "")} have no '{policy.Time ?? policy.Group}': {_missing:N0}"
             );
+        var rule = policy.Group is null ? "its timestamp" : "the earliest timestamp of its group";
         if (_older > 0)
             notes.Add(
-                $"warning: number of appended rows that are older than the latest existing row ({Format(_lastExisting)}): {_older:N0}. Each of these rows was assigned to the split that covers its timestamp."
+                $"warning: number of appended rows that are older than the latest existing row ({Format(_lastExisting)}): {_older:N0}. Each of these rows was assigned to the split that covers {rule}."
             );
 
         var firstHeldOut = Math.Min(_first[DatasetSplits.Validation], _first[DatasetSplits.Test]);
