@@ -29,6 +29,7 @@ internal static class ClassSpelling
             // The other classes are unknown here, and 'N' and 'F' may be two of them.
             var isSame =
                 (bool.TryParse(predicted, out _) || bool.TryParse(label, out _))
+                && ReadBoolean(predicted) is not null
                 && ReadBoolean(predicted) == ReadBoolean(label);
             return isSame || WithoutZeroFraction(label) == predicted ? predicted : label;
         }
