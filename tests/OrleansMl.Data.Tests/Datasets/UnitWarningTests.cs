@@ -70,7 +70,7 @@ public sealed class UnitWarningTests : IDisposable
     private DatasetSourceFile Write(string cells) =>
         _import.File(
             "t.csv",
-            "name,x\n" + string.Concat(cells.Split(' ').Select((cell, i) => $"n{i},{cell}\n"))
+            "code,x\n" + string.Concat(cells.Split(' ').Select((cell, i) => $"n{i},{cell}\n"))
         );
 
     private async Task<DatasetManifest> ImportAsync(string cells) =>
@@ -95,7 +95,7 @@ public sealed class UnitWarningTests : IDisposable
             new TableRequest
             {
                 File = Write(cells),
-                ExpectedNames = ["name", "x"],
+                ExpectedNames = ["code", "x"],
                 TrainingColumns = dataset.Schema,
             },
             _import.Options
