@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Client.Features;
 
-/// <summary>Manages feature views: values by key and time, computed once for both training and serving.</summary>
+/// <summary>Manages feature views. A feature view provides the same feature values to training and serving, by entity key and time.</summary>
 public sealed class FeaturesClient : IFeaturesClient
 {
     private const string Root = "api/v1/features";
@@ -15,7 +15,7 @@ public sealed class FeaturesClient : IFeaturesClient
     /// <param name="view">Its name.</param>
     /// <param name="document">YAML or JSON: dataset, keys, time, features and more.</param>
     /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where it doesn't fit its source; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with each error's location), the view does not match its source (<c>invalid_input</c>), or the cluster did not respond.</exception>
     public Task<FeatureViewSnapshot> SaveAsync(
         string view,
         string document,
@@ -88,7 +88,7 @@ public sealed class FeaturesClient : IFeaturesClient
             );
 
     /// <summary>Deletes a view.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if a served model or another view uses it; or no response.</exception>
+    /// <exception cref="OrleansMlException">A served model or another view uses the view (<c>conflict</c>), or the cluster did not respond.</exception>
     public async Task DeleteAsync(string view, CancellationToken cancellationToken = default)
     {
         await _transport.At(Root).Add(view).DeleteAsync(cancellationToken);

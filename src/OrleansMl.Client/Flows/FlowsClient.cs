@@ -17,7 +17,7 @@ public sealed class FlowsClient : IFlowsClient
     /// <param name="document">YAML.</param>
     /// <param name="expected">If given, the document is saved only if this is its current revision (0: it does not exist).</param>
     /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>conflict</c> for another revision; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with each error's location), the flow does not have the expected revision (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<FlowSnapshot> SetAsync(
         string flow,
         string document,
@@ -32,7 +32,7 @@ public sealed class FlowsClient : IFlowsClient
     }
 
     /// <summary>Validates a flow and reports what it would do and when, without saving it.</summary>
-    /// <exception cref="OrleansMlException">The document is invalid; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid, or the cluster did not respond.</exception>
     public Task<FlowCheck> CheckAsync(
         string document,
         CancellationToken cancellationToken = default
@@ -76,7 +76,7 @@ public sealed class FlowsClient : IFlowsClient
     /// <summary>Runs a flow now.</summary>
     /// <param name="flow">The flow.</param>
     /// <param name="request">Parameter overrides, or a step to start from; null: run the whole flow.</param>
-    /// <param name="commandId">An idempotency key: the same ID returns the same run; null: a new ID.</param>
+    /// <param name="commandId">An idempotency key: repeating an ID returns the original run. If null, a new ID is generated.</param>
     /// <param name="cancellationToken">Cancels the wait; the run may have started.</param>
     /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
     public Task<ScheduleFiring> RunAsync(

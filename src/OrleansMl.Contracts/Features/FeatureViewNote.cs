@@ -1,13 +1,13 @@
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>Rows or values that a published feature view could not use, or that it treats specially.</summary>
+/// <summary>A note on source rows or values of a feature view that were skipped, unreadable, corrected or duplicated.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureViewNote")]
 public sealed record FeatureViewNote
 {
     /// <summary>
-    /// Unusable data: <c>missing_key</c>, <c>missing_time</c>, <c>expression_failed</c>, <c>unreadable_value</c>.
-    /// Information: <c>corrected</c>, <c>same_time</c>, <c>duplicate_key</c>.
+    /// The reason code. These codes report unusable data: <c>missing_key</c>, <c>missing_time</c>, <c>expression_failed</c>, <c>unreadable_value</c>.
+    /// These codes are only informational: <c>corrected</c>, <c>same_time</c>, <c>duplicate_key</c>.
     /// </summary>
     [Id(0)]
     public required string Reason { get; init; }
@@ -16,7 +16,7 @@ public sealed record FeatureViewNote
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>The count, the reason and the remedy as a sentence.</summary>
+    /// <summary>A human-readable message with the count, the reason and any suggested fix.</summary>
     [Id(2)]
     public required string Text { get; init; }
 }

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>A feature view, keyed by name: values by entity key and time, computed once and shared by training and serving.</summary>
+/// <summary>A feature view, which provides the same feature values to training and serving, by entity key and time. The grain's key is the view's name.</summary>
 [Alias("oml.IFeatureViewGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.FeatureView)]

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Features;
 [Alias("oml.PublishedFeatures")]
 public sealed record PublishedFeatures
 {
-    /// <summary>The snapshot in which the data was published. Responses report the latest snapshot across all views.</summary>
+    /// <summary>The number of the feature store snapshot in which this data was published. A feature read may report a higher number, because all views share one sequence of snapshots.</summary>
     [Id(0)]
     public required long Snapshot { get; init; }
 
-    /// <summary>The dataset version, <c>name@version</c>. For a topic, newer events are also included.</summary>
+    /// <summary>The dataset version, <c>name@version</c>. A view that reads a topic also serves the events that arrived after this dataset version.</summary>
     [Id(1)]
     public string Dataset { get; init; } = "";
 
@@ -33,7 +33,7 @@ public sealed record PublishedFeatures
     [Id(6)]
     public DateTimeOffset? Newest { get; init; }
 
-    /// <summary>When the view became stale by receiving no new data within its freshness limit; null if it is fresh or has no limit.</summary>
+    /// <summary>The time at which the view became stale, because no new data arrived within <c>stale_after</c>. Null if the view is fresh or does not set <c>stale_after</c>.</summary>
     [Id(7)]
     public DateTimeOffset? StaleSince { get; init; }
 
@@ -41,7 +41,7 @@ public sealed record PublishedFeatures
     [Id(8)]
     public string? Error { get; init; }
 
-    /// <summary>Rows and values of <see cref="Dataset"/> that the view could not use or treats specially; null: there are none.</summary>
+    /// <summary>Notes on rows and values of <see cref="Dataset"/> that were skipped, unreadable, corrected or duplicated; null if there are none.</summary>
     [Id(9)]
     public IReadOnlyList<FeatureViewNote>? Notes { get; init; }
 }

@@ -9,7 +9,7 @@ public sealed record FlowRun
     /// <summary>The flow's revision.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>The run's trigger: a schedule time, <c>data/parcels@3</c> or <c>by hand</c>.</summary>
+    /// <summary>The trigger that started the run, for example a scheduled time, a dataset version (<c>data/parcels@3</c>), or <c>by hand</c> for a manual run.</summary>
     public required string Cause { get; init; }
 
     /// <summary>The steps, in document order.</summary>

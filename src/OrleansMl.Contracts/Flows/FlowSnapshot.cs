@@ -47,7 +47,7 @@ public sealed record FlowSnapshot
     [Id(9)]
     public ScheduleFiring? Pending { get; init; }
 
-    /// <summary>The outcomes of triggers, newest first. An entry's job is a flow run.</summary>
+    /// <summary>The outcomes of triggers, newest first. In each entry, <see cref="ScheduleFiring.Job"/> is the ID of the flow run.</summary>
     [Id(10)]
     public IReadOnlyList<ScheduleFiring> Firings { get; init; } = [];
 

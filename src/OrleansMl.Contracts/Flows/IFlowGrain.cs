@@ -13,7 +13,7 @@ public interface IFlowGrain : IGrainWithStringKey
     /// <summary>Creates or replaces the flow; the change is durable when this returns. Setting the same document again has no effect.</summary>
     /// <param name="document">The flow's definition, as YAML.</param>
     /// <param name="by">The caller's name.</param>
-    /// <param name="expected">If given, the flow is set only if this is its current revision; 0 means that it must not exist.</param>
+    /// <param name="expected">If given, the flow is saved only if its current revision equals this value. Pass 0 to require that the flow does not exist yet.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The document is invalid; the details give each error's location.</exception>
     /// <exception cref="ConflictException">The flow has a different revision.</exception>
@@ -41,7 +41,7 @@ public interface IFlowGrain : IGrainWithStringKey
     /// <param name="ask">A <see cref="FlowRunRequest"/> as JSON; null runs the entire flow with its default parameters.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="NotFoundException">No such flow.</exception>
-    /// <exception cref="UnavailableException">An earlier run is not submitted yet.</exception>
+    /// <exception cref="UnavailableException">An earlier run is still waiting to be submitted to the task queue.</exception>
     [Alias("Run")]
     Task<ScheduleFiring> RunAsync(
         string commandId,
@@ -51,7 +51,7 @@ public interface IFlowGrain : IGrainWithStringKey
 
     /// <summary>Runs the flow for past dataset versions or schedule times. Successful runs are not repeated; failed runs resume at the failed step.</summary>
     /// <returns>The id of the backfill task.</returns>
-    /// <exception cref="InvalidInputException">The range contains no triggers, or too many.</exception>
+    /// <exception cref="InvalidInputException">The range is invalid, or it contains no dataset versions or scheduled times, or too many.</exception>
     [Alias("Backfill")]
     Task<string> BackfillAsync(FlowBackfill backfill, CancellationToken cancellationToken);
 
@@ -59,14 +59,14 @@ public interface IFlowGrain : IGrainWithStringKey
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 
-    /// <summary>Notifies the flow that a trigger may have occurred. The flow checks soon, even after a crash. This call never waits for the flow, which may be calling the notifier.</summary>
+    /// <summary>Notifies the flow that a trigger may have occurred. The flow checks its triggers shortly afterwards, even if its silo crashes. The call does not wait for the flow's other calls to finish, which prevents deadlocks.</summary>
     [AlwaysInterleave]
     [Alias("Notice")]
     Task NoticeAsync(CancellationToken cancellationToken);
 
     /// <summary>Runs the flow for a topic's event, if the event matches its triggers. Repeating a trigger does not start another run.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="cause">The event's position: <c>topic/deliveries@2-1041</c>.</param>
+    /// <param name="cause">The event's topic, partition and position, such as <c>topic/deliveries@2-1041</c>.</param>
     /// <param name="ask">A <see cref="FlowRunRequest"/> with the event, as JSON.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="UnavailableException">The flow is paused, or another run is already waiting. Deliver the event again later.</exception>

@@ -24,7 +24,7 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     }
 
     /// <summary>Creates or updates the consumer group.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>, <c>not_found</c> for an unknown topic, <c>conflict</c> for a name that is taken; or no response.</exception>
+    /// <exception cref="OrleansMlException">A setting is invalid (<c>invalid_input</c>), the topic does not exist (<c>not_found</c>), the name belongs to another kind of group (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         ConsumerGroupSpec spec,
         CancellationToken cancellationToken = default
@@ -33,14 +33,14 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
             .PutAsync<ConsumerGroupSnapshot>(GatewayContent.Json(spec), cancellationToken);
 
     /// <summary>Creates or updates the subscription.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>, <c>not_found</c> for an unknown topic, <c>conflict</c> for a name that is taken or a cycle of events; or no response.</exception>
+    /// <exception cref="OrleansMlException">A setting is invalid (<c>invalid_input</c>), a topic does not exist (<c>not_found</c>), the name is taken or subscriptions would form a cycle (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         SubscriptionSpec spec,
         CancellationToken cancellationToken = default
     ) => PutSubscriptionAsync(GatewayContent.Json(spec), cancellationToken);
 
-    /// <summary>As <see cref="PutAsync(SubscriptionSpec, CancellationToken)"/>, from YAML.</summary>
-    /// <exception cref="OrleansMlException">The same errors as that overload.</exception>
+    /// <summary>Creates or updates the subscription from a YAML document.</summary>
+    /// <exception cref="OrleansMlException">The same errors as for <see cref="PutAsync(SubscriptionSpec, CancellationToken)"/>.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         string yaml,
         CancellationToken cancellationToken = default
@@ -83,7 +83,7 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
 
     /// <summary>Moves the group's read position to a position or time.</summary>
     /// <param name="position"><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions.</param>
-    /// <param name="recompute">For subscriptions: whether to repeat the predictions for events already processed, as new events.</param>
+    /// <param name="recompute">Whether a subscription scores the replayed events again and publishes the predictions as new events.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">No such group, an invalid position, or no response (the operation may have been applied, and is not retried automatically).</exception>
     public Task<ConsumerGroupSnapshot> SeekAsync(
@@ -136,14 +136,14 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     ) => PostAsync<FetchAnswer>("fetch", request, cancellationToken);
 
     /// <summary>Acknowledges processed events.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when another consumer has the partition; or no response.</exception>
+    /// <exception cref="OrleansMlException">Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ConsumerGroupSnapshot> AckAsync(
         AckRequest request,
         CancellationToken cancellationToken = default
     ) => PostAsync<ConsumerGroupSnapshot>("ack", request, cancellationToken);
 
     /// <summary>Reports that processing an event failed.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when another consumer has the partition; or no response (the operation may have been applied, and is not retried automatically).</exception>
+    /// <exception cref="OrleansMlException">Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond. A call without a response may have been applied, and is not retried automatically.</exception>
     public Task<NackAnswer> NackAsync(
         NackRequest request,
         CancellationToken cancellationToken = default

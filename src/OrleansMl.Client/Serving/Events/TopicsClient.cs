@@ -32,7 +32,7 @@ public sealed class TopicsClient : ITopicsClient
     ) => Path(topic).GetAsync<TopicSnapshot>(cancellationToken);
 
     /// <summary>Creates a topic, or changes its retention.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a value out of range, <c>conflict</c> for another number of partitions; or no response.</exception>
+    /// <exception cref="OrleansMlException">A value is out of range (<c>invalid_input</c>), the topic exists with a different number of partitions (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<TopicSnapshot> PutAsync(
         string topic,
         TopicSpec? spec = null,
@@ -45,21 +45,21 @@ public sealed class TopicsClient : ITopicsClient
             );
 
     /// <summary>Deletes a topic and its events.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> while it has groups; or no response.</exception>
+    /// <exception cref="OrleansMlException">A consumer group still uses the topic (<c>conflict</c>), or the cluster did not respond.</exception>
     public async Task DeleteAsync(string topic, CancellationToken cancellationToken = default)
     {
         await Path(topic).DeleteAsync(cancellationToken);
     }
 
     /// <summary>
-    /// Publishes events atomically; they are durable when this returns. An event without an ID gets one that is reused for all attempts,
-    /// so it is stored once.
+    /// Publishes events atomically; they are durable when this returns. The client generates an ID for each event that has none. Retries reuse the ID,
+    /// so the event is stored only once.
     /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="events">1 to 1,000.</param>
     /// <param name="cancellationToken">Cancels the wait; the events may have been appended.</param>
     /// <returns>One receipt per event, in input order.</returns>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> naming an event, <c>not_found</c> for an unknown topic, <c>overloaded</c> while its consumers are too far behind; or no response.</exception>
+    /// <exception cref="OrleansMlException">An event is invalid (<c>invalid_input</c>), the topic does not exist (<c>not_found</c>), its consumers are too far behind (<c>overloaded</c>), or the cluster did not respond.</exception>
     public async Task<IReadOnlyList<EventReceipt>> PublishAsync(
         string topic,
         IReadOnlyList<EventRequest> events,

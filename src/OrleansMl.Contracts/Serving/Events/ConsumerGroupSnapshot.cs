@@ -27,7 +27,7 @@ public sealed record ConsumerGroupSnapshot
     /// <summary>The revision number, incremented on each change.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>A component of the IDs of a subscription's output events. It is set at creation and incremented by each recompute request.</summary>
+    /// <summary>A counter that is included in the ID of each prediction that a subscription publishes. Each recompute request increments the counter, so recomputed predictions get new IDs.</summary>
     public required long Epoch { get; init; }
 
     /// <summary>When the group was created.</summary>

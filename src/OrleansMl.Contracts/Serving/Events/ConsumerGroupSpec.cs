@@ -15,7 +15,7 @@ public sealed record ConsumerGroupSpec
     [Range(1, 1_000)]
     public int MaxTries { get; init; } = 5;
 
-    /// <summary>The number of seconds without a fetch or acknowledgement after which a consumer's partitions are reassigned, 1 to 3,600. Default 30.</summary>
+    /// <summary>The lease duration in seconds, 1 to 3,600. A consumer loses its partitions if it neither fetches nor acknowledges events for this long. Default 30.</summary>
     [Range(1, 3_600)]
     public double LeaseSeconds { get; init; } = 30;
 }

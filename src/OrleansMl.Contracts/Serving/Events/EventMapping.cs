@@ -9,7 +9,7 @@ public sealed record EventMapping
     /// <summary>The dot-separated path to the input, such as <c>payload.features</c>; empty for the whole payload.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>With <see cref="EventInputFormat.Instance"/>, maps each model input to the path of its value below <see cref="Path"/>; empty if members have the inputs' names.</summary>
+    /// <summary>Maps each model input to the path of its value, relative to <see cref="Path"/>. Leave it empty if the JSON fields are named like the model's inputs. Applies only to the format <see cref="EventInputFormat.Instance"/>.</summary>
     public IReadOnlyDictionary<string, string> Fields { get; init; } =
         new Dictionary<string, string>();
 }

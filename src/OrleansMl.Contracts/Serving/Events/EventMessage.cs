@@ -12,7 +12,7 @@ public sealed record EventMessage
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The partition key. Events with the same key keep their order; null partitions by ID.</summary>
+    /// <summary>The partition key. Events with the same key keep their order. If the key is null, the event's ID determines the partition.</summary>
     [Id(1)]
     public string? Key { get; init; }
 

@@ -8,12 +8,12 @@ public sealed record FetchResponse
     /// <summary>One entry per partition with events. Each fetch redelivers the events until they are acknowledged.</summary>
     public required IReadOnlyList<FetchedPartition> Partitions { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts from <see cref="FetchAnswer"/>, the type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator FetchResponse?(FetchAnswer? value) =>
         value is null ? null : new() { Partitions = value.Partitions };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts to <see cref="FetchAnswer"/>, the type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator FetchAnswer?(FetchResponse? value) =>
         value is null ? null : new() { Partitions = value.Partitions };

@@ -12,7 +12,7 @@ public enum GroupKind
     /// <summary>The cluster forwards events to a broker.</summary>
     Bridge,
 
-    /// <summary>The cluster publishes a broker's messages as events; the group consumes no topic.</summary>
+    /// <summary>The cluster imports an external broker's messages into a topic. The group tracks a position in the broker's stream instead of in a topic.</summary>
     Source,
 
     /// <summary>The cluster runs a flow for each event.</summary>

@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Publishes events to a topic, keyed by the topic's name.</summary>
+/// <summary>Publishes events to a topic. The grain's key is the topic's name.</summary>
 [Alias("oml.ITopicGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Topic)]
 public interface ITopicGrain : IGrainWithStringKey
 {
-    /// <summary>Appends events atomically; durable on return. An event whose ID is already in the topic is not appended again.</summary>
+    /// <summary>Appends events atomically. The events are stored durably before the call returns. An event whose ID is already in the topic is not appended again.</summary>
     /// <returns>One receipt per event, in order.</returns>
     /// <exception cref="InvalidInputException">An event exceeds a limit; the message gives its index.</exception>
     /// <exception cref="NotFoundException">No such topic.</exception>
@@ -20,7 +20,7 @@ public interface ITopicGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Triggers a flow for each event from now on; durable on return. Has no effect if the flow already follows the topic.</summary>
+    /// <summary>Subscribes a flow to the topic, so that each new event starts a run. The subscription is stored durably before the call returns. Has no effect if the flow is already subscribed.</summary>
     /// <exception cref="NotFoundException">No such topic.</exception>
     [Alias("Follow")]
     Task FollowAsync(string flow, CancellationToken cancellationToken);

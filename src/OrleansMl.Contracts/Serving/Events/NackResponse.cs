@@ -11,12 +11,12 @@ public sealed record NackResponse
     /// <summary>Whether the event is now a dead letter, so that the group continues with the next event.</summary>
     public required bool Dead { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts from <see cref="NackAnswer"/>, the type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator NackResponse?(NackAnswer? value) =>
         value is null ? null : new() { Tries = value.Tries, Dead = value.Dead };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts to <see cref="NackAnswer"/>, the type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator NackAnswer?(NackResponse? value) =>
         value is null ? null : new() { Tries = value.Tries, Dead = value.Dead };

@@ -8,7 +8,7 @@ public sealed record SubscriptionSpec
     /// <summary>The model's name.</summary>
     public required string Model { get; init; }
 
-    /// <summary>A version number, an alias or <c>latest</c>. If empty, the traffic policy decides, as for online requests, then <c>champion</c>, then the latest version.</summary>
+    /// <summary>A version number, an alias or <c>latest</c>. If empty, the model's traffic policy chooses the version, as for online requests. Without a policy, <c>champion</c> is used, or the latest version if there is no champion.</summary>
     public string Version { get; init; } = "";
 
     /// <summary>The topic that receives the predictions. It must exist and differ from the consumed topic.</summary>
@@ -22,7 +22,7 @@ public sealed record SubscriptionSpec
     public int BatchSize { get; init; } = 32;
 
     /// <summary>
-    /// The start position of a new subscription: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions. An existing one keeps
+    /// The start position of a new subscription: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions. An existing subscription keeps
     /// its position. Default <c>earliest</c>.
     /// </summary>
     public string Start { get; init; } = "earliest";

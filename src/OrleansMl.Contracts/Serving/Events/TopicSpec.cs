@@ -9,17 +9,17 @@ public sealed record TopicSpec
     public static TopicSpec Default { get; } = new();
 
     /// <summary>
-    /// The number of partitions, 1 to 64. Each is ordered and has one consumer per group at a time. Fixed at creation, because a key must
+    /// The number of partitions, 1 to 64. Each partition keeps its events in order, and is read by one consumer of a group at a time. The number cannot be changed, because a key must
     /// stay in its partition. Default 4.
     /// </summary>
     [Range(1, 64)]
     public int Partitions { get; init; } = 4;
 
-    /// <summary>The maximum payload size in bytes, 1 to 1,048,576. Put larger data in the artifact store and its ID in the event. Default 262,144.</summary>
+    /// <summary>The maximum payload size in bytes, 1 to 1,048,576. Upload larger data to the artifact store, and send the artifact's ID in the event. Default 262,144.</summary>
     [Range(1, 1 << 20)]
     public int MaxEventBytes { get; init; } = 256 * 1024;
 
-    /// <summary>The number of events by which a group may lag before publishers must retry later, 1 to 1,000,000,000. Default 1,000,000.</summary>
+    /// <summary>The maximum number of unconsumed events per consumer group, 1 to 1,000,000,000. While a group is at this limit, publishing is rejected and must be retried later. Default 1,000,000.</summary>
     [Range(1, 1_000_000_000)]
     public long MaxBacklog { get; init; } = 1_000_000;
 

@@ -15,15 +15,15 @@ public sealed record BatchScheduleSpec
     [Id(1)]
     public string TimeZone { get; init; } = "UTC";
 
-    /// <summary>The scoring request. Names are resolved to versions at each firing.</summary>
+    /// <summary>The scoring request. Its model and dataset names are resolved to versions each time the schedule fires.</summary>
     [Id(2)]
     public required BatchAsk Batch { get; init; }
 
-    /// <summary>How a firing is handled while an earlier firing's job has not ended. By default, it is skipped.</summary>
+    /// <summary>How a firing is handled while an earlier firing's job has not ended. By default, the new firing is skipped.</summary>
     [Id(3)]
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>How missed firings are handled. By default, the latest one submits a job.</summary>
+    /// <summary>How missed firings are handled. By default, only the most recent missed firing submits a job.</summary>
     [Id(4)]
     public MisfirePolicy Misfire { get; init; }
 
@@ -32,8 +32,8 @@ public sealed record BatchScheduleSpec
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The maximum delay added to each firing, derived from a fixed hash of schedule and time. At least 0, less than the smallest
-    /// interval between firings and at most an hour. Default 0.
+    /// The maximum delay added to each firing. The actual delay is derived from a hash of the schedule's name and the scheduled time. The maximum must be less than the shortest
+    /// interval between firings, and between 0 and 1 hour. Default 0.
     /// </summary>
     [Id(6)]
     public TimeSpan Jitter { get; init; }

@@ -12,7 +12,7 @@ public enum FiringOutcome
     /// <summary>The firing is waiting for an earlier firing's job to end.</summary>
     Waiting = 2,
 
-    /// <summary>The firing was skipped because of an earlier firing's job or another waiting firing.</summary>
+    /// <summary>The firing was skipped because an earlier job was still running, or another firing was already waiting.</summary>
     Overlapped = 3,
 
     /// <summary>No silo was available when the firing was due.</summary>

@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Serving.Schedules;
 [GrainResource(ResourceKind.Schedule)]
 public interface IBatchScheduleGrain : IGrainWithStringKey
 {
-    /// <summary>Creates or replaces the schedule; durable on return. Setting the same spec again has no effect.</summary>
+    /// <summary>Creates or replaces the schedule. The change is stored durably before the call returns. Setting the same spec again has no effect.</summary>
     /// <param name="spec">The schedule's spec. Changed times apply from now on; past times are not backfilled.</param>
     /// <param name="expected">If given, the required current revision; 0 requires that the schedule does not exist.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

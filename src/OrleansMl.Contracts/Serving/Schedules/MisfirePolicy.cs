@@ -9,6 +9,6 @@ public enum MisfirePolicy
     /// <summary>No missed firing submits a job.</summary>
     Skip = 1,
 
-    /// <summary>Each firing within the misfire threshold submits a job, in sequence. If all exceed the threshold, only the latest does.</summary>
+    /// <summary>Every firing that is at most <see cref="BatchScheduleSpec.MisfireAfter"/> late submits a job, in order. If all firings are later than that, only the most recent one submits a job.</summary>
     FireAll = 2,
 }

@@ -3,12 +3,12 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>A firing, or several missed ones, in a schedule's history.</summary>
+/// <summary>An entry in a schedule's history. It describes either one firing (a scheduled start) or a series of missed firings.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ScheduleFiring")]
 public sealed record ScheduleFiring
 {
-    /// <summary>The scheduled time, without jitter; for several missed firings, that of the first.</summary>
+    /// <summary>The scheduled time, without jitter. For a series of missed firings, this is the time of the first one.</summary>
     [Id(0)]
     public required DateTimeOffset Due { get; init; }
 
@@ -24,11 +24,11 @@ public sealed record ScheduleFiring
     [Id(3)]
     public string? Job { get; init; }
 
-    /// <summary>The number of missed firings that this entry represents, capped at 10,000; otherwise 1.</summary>
+    /// <summary>The number of firings that this entry represents. It is 1, except for a series of missed firings, which are counted up to 10,000.</summary>
     [Id(4)]
     public int Count { get; init; } = 1;
 
-    /// <summary>For several missed firings, the scheduled time of the last; otherwise null.</summary>
+    /// <summary>The scheduled time of the last firing in a series of missed firings; null if the entry describes one firing.</summary>
     [Id(5)]
     public DateTimeOffset? Last { get; init; }
 
@@ -65,7 +65,7 @@ public sealed record ScheduleFiring
     [Id(11)]
     public string? Ask { get; init; }
 
-    /// <summary>For a finished flow run, whether it succeeded; otherwise <see cref="Error"/> gives the reason.</summary>
+    /// <summary>Whether the flow run succeeded; null until the run has finished. If the run failed, <see cref="Error"/> gives the reason.</summary>
     [Id(12)]
     public bool? Succeeded { get; init; }
 }
