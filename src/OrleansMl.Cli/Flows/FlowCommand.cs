@@ -260,7 +260,7 @@ internal static class FlowCommand
         );
         var from = command.Option<DateTimeOffset?>(
             "--from TIME",
-            "Backfill the scheduled runs from this time on."
+            "Backfill the scheduled runs from this time on. The time is local unless it has a UTC offset."
         );
         var until = command.Option<DateTimeOffset?>(
             "--until TIME",

@@ -88,7 +88,7 @@ internal static class FlowText
                 + schedule.Misfire switch
                 {
                     MisfirePolicy.FireAll =>
-                        $"all runs at most {late} late are started; if every run is later than that, only the most recent is started",
+                        $"each one still starts if it is at most {late} late; if all are later than that, only the most recent one starts",
                     MisfirePolicy.Skip =>
                         $"only the latest is started, and only if it is at most {late} late",
                     _ => "only the latest is started",

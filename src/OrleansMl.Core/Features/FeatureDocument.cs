@@ -26,7 +26,7 @@ public sealed record FeatureDocument
     /// <summary>The type of an expression's result; null: it is inferred.</summary>
     [Key(
         "The type of an expression's result.",
-        Unset = "text or date if the expression returns one, else number"
+        Unset = "number, unless the expression returns text or a date"
     )]
     [Words("number", "integer", "boolean", "text", "date")]
     public string? Type { get; init; }
@@ -51,7 +51,7 @@ public sealed record FeatureDocument
 
     /// <summary>The distance between the end of the window and the time of the read.</summary>
     [Key(
-        "How long before the lookup time the window ends. Use this gap to allow for labels that arrive late.",
+        "The time between the end of the window and the lookup time. Use a gap to allow for labels that arrive late.",
         Unset = "the view's gap"
     )]
     [Form(typeof(DurationRule))]

@@ -41,7 +41,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The table.</summary>
     [Key(
-        "The source dataset. It contains one row for each change to an entity's values.",
+        "The source dataset. Each row holds an event or the feature values of one entity.",
         Unset = "the source is set by topic, view or model"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
@@ -99,7 +99,7 @@ public sealed record FeatureViewDocument : IUsesResources
     /// <summary>The columns that identify an event.</summary>
     [Key(
         "Columns that distinguish events with the same entity key. A later row with the same values in these columns corrects the earlier event.",
-        Unset = "if available_at is set: the event time, plus any text and integer columns that the view does not read"
+        Unset = "if available_at is set, an event is identified by its event time and by all text and integer columns that the view does not read"
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -121,7 +121,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The gap of features that set none.</summary>
     [Key(
-        "How old an event must be before features use it, such as 30d for labels that arrive late.",
+        "The minimum age of an event before it counts toward the features. For example, use 30d if labels take 30 days to arrive.",
         Unset = "none"
     )]
     [Form(typeof(DurationRule))]
@@ -260,7 +260,7 @@ public sealed record FeatureViewDocument : IUsesResources
         if (view is { Corrections: false, EventId.Count: > 0 })
             reading.ReportKey(
                 "event_id",
-                "this setting matches corrections to earlier events, but the setting corrections is false. Remove one of the two settings."
+                "this setting is used only to recognize corrections, but the view has 'corrections: false'. Remove one of the two settings."
             );
         if (!view.IsStatic)
             return;

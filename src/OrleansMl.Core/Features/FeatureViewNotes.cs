@@ -50,7 +50,7 @@ public static class FeatureViewNotes
             Rows(
                 "same_time",
                 file.SameTime ?? 0,
-                $"kept as separate events: each has the same key and time as a row that arrived earlier, but differs from that row in {Names(plan.Identity.Columns.Skip(1))}. If they are corrections, set event_id to the columns that identify an event."
+                $"kept as separate events, although they may be corrections. Each has the same key and time as an earlier row, but differs in {Names(plan.Identity.Columns.Skip(1))}. If these rows are corrections, set event_id to the columns that identify an event."
             ),
             Rows(
                 "duplicate_key",

@@ -19,8 +19,8 @@ public sealed record TrainingSetDocument : IUsesResources
 
     /// <summary>Their moments.</summary>
     [Key(
-        "The timestamp column for the point-in-time join; values that occurred or became available later are excluded.",
-        Unset = "none, if no feature changes over time"
+        "The dataset's timestamp column for the point-in-time join. Each row gets only the feature values that were available at its timestamp.",
+        Unset = "none; required if any feature changes over time"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }

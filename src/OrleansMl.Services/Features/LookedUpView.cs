@@ -46,7 +46,7 @@ internal sealed class LookedUpView(
                 ? "have a key that is not in the table"
                 : "have no value available at their timestamp";
             var own = _origin.OwnEventTime is { } column
-                ? $" The rows are events of this view, so each row sees only events before its own '{column}'."
+                ? $" The view appears to be computed from these rows. To prevent leakage, each row sees only events before its own '{column}'."
                 : "";
             return $"{source}: {Share(_counts[(int)FeatureStatus.Known])} of the rows have values"
                 + (unseen > 0 ? $", {Share(unseen)} {why}" : "")

@@ -10,7 +10,7 @@ public sealed record PublishDocument : IUsesResources
     /// <summary>Which.</summary>
     [Key(
         "The feature views whose latest data is published for serving.",
-        Unset = "all of the task's project"
+        Unset = "all feature views in the task's project"
     )]
     [Count(0, 1_000)]
     [Text("a feature view's name", 100, "^[a-z0-9][a-z0-9._-]*$")]

@@ -182,7 +182,7 @@ internal sealed partial class TopicTail : IDisposable
 
     [LoggerMessage(
         LogLevel.Warning,
-        "Topic {Topic} can't be read; serving features as of its last event, will retry."
+        "Topic {Topic} can't be read; will retry. Until then, features include only the events that were already read."
     )]
     private partial void LogAway(Exception error, string topic);
 

@@ -42,7 +42,7 @@ public sealed record ImageEncoder : EncoderConfig
 
     /// <summary>Cnn: pooling.</summary>
     [Key(
-        "Pooling after convolutions. It is applied before a non-decreasing activation, which gives the same result with less computation.",
+        "The pooling that follows the convolutions. If the activation function is non-decreasing, pooling runs before the activation, which gives the same result with less computation.",
         For = "cnn"
     )]
     [Words("max", "none")]
@@ -71,7 +71,7 @@ public sealed record ImageEncoder : EncoderConfig
     public int Blocks { get; init; } = 2;
 
     /// <inheritdoc/>
-    [Key("Widths of the dense layers at the end.", For = "cnn")]
+    [Key("Widths of the dense layers that follow the convolutions.", For = "cnn")]
     [Key(
         "Widths of the dense layers. The first layer takes the flattened image as its input.",
         For = "mlp"
