@@ -21,7 +21,7 @@ public sealed class CodeClient : ICodeClient
 
     internal CodeClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Uploads a file or a folder. A folder's hidden files, caches, virtual environments and the patterns in its <c>.omlignore</c> are left out.</summary>
+    /// <summary>Uploads a file or a folder. The upload of a folder leaves out hidden files, caches, virtual environments and files that match <c>.omlignore</c>.</summary>
     /// <exception cref="FileNotFoundException">The path does not exist.</exception>
     /// <exception cref="OrleansMlException">The caller may not run code, the code is too large, or no response.</exception>
     public async Task<CodeUpload> UploadAsync(

@@ -4,7 +4,7 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Code;
 
-/// <summary>Packs a folder of code, without hidden files, caches, virtual environments and what its <c>.omlignore</c> lists.</summary>
+/// <summary>Packs a folder of code, leaving out hidden files, caches, virtual environments and files that match <c>.omlignore</c>.</summary>
 internal static class CodeFolder
 {
     private const string IgnoreFile = ".omlignore";

@@ -11,7 +11,7 @@ public record CodeRunOptions
     /// <summary>Named values for the code.</summary>
     public JsonObject Parameters { get; init; } = [];
 
-    /// <summary>Dataset versions such as <c>orders@3</c>, by the name of their file in <c>OML_DATA_DIR</c> without <c>.parquet</c>.</summary>
+    /// <summary>Maps names to dataset versions such as <c>orders@3</c>. The code finds each dataset in <c>OML_DATA_DIR</c> as <c>NAME.parquet</c>.</summary>
     public IReadOnlyDictionary<string, string> Datasets { get; init; } =
         new Dictionary<string, string>();
 
@@ -34,10 +34,10 @@ public record CodeRunOptions
     /// <summary>The memory limit of each worker, such as <c>4GiB</c>. Default: the silo's limit.</summary>
     public string? Memory { get; init; }
 
-    /// <summary>How often the code is run again after it fails, 0 to 20.</summary>
+    /// <summary>The number of retries if the code fails, 0 to 20.</summary>
     public int Retries { get; init; }
 
-    /// <summary>The task's ID; a project's prefix selects the project. Default: a new ID.</summary>
+    /// <summary>The task's ID. To run in a project, prefix the ID with the project's name, as in <c>shop.report-1</c>. Default: a new ID.</summary>
     public string? WorkId { get; init; }
 
     /// <summary>The priority, -100 to 100; higher values run sooner.</summary>

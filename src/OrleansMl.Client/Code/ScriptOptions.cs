@@ -12,10 +12,10 @@ public sealed record ScriptOptions : CodeRunOptions
     public ScriptOptions(CodeRunOptions shared)
         : base(shared) { }
 
-    /// <summary>The command-line arguments. Each parameter follows them as <c>--NAME VALUE</c>.</summary>
+    /// <summary>The command-line arguments. The task's parameters are appended to the command line as <c>--NAME VALUE</c>.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>The number of processes, each on its own slot and with torchrun's variables. Default: one, without those variables.</summary>
+    /// <summary>The number of processes. Each process gets its own compute slot and the environment variables that torchrun sets. By default, one process runs, and torchrun's variables are not set.</summary>
     public int? Workers { get; init; }
 
     /// <inheritdoc/>

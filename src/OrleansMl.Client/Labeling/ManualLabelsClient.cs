@@ -55,7 +55,7 @@ public sealed class ManualLabelsClient : IManualLabelsClient
     /// <summary>Gets rows whose labels are tied, disputed or probably wrong. Settle them with <see cref="LabelAction.Decide"/>.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="count">The number of rows, 1 to 200.</param>
-    /// <param name="part">Which 20,000 labeled rows a classifier checks, from 1.</param>
+    /// <param name="part">The part of the labeled rows to check for wrong labels, starting at 1. Each part has about 20,000 rows.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
     public Task<LabelQueue> ReviewAsync(

@@ -15,13 +15,13 @@ public sealed record ReportRequest
     /// <summary>The dataset to evaluate on, as <c>name</c> or <c>name@version</c>; null: the model's training dataset.</summary>
     public string? Dataset { get; init; }
 
-    /// <summary><c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>; null: the held-out rows of the training dataset, or all rows of another.</summary>
+    /// <summary><c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>. By default, a report on the training dataset uses the held-out rows, and a report on another dataset uses all rows.</summary>
     public string? Split { get; init; }
 
     /// <summary>The column with the ground truth; null: the model's first target.</summary>
     public string? Label { get; init; }
 
-    /// <summary>Columns whose values each get their own metrics.</summary>
+    /// <summary>The columns to group the rows by. The report shows the metrics of each group.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
     /// <summary>Further keys of the <c>report</c> task, such as <c>seed</c>, with strings, numbers, booleans or lists as values.</summary>

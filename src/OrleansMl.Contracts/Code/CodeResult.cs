@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansMl.Contracts.Code;
 
-/// <summary>The result of a script or notebook. A task that failed has it as its checkpoint.</summary>
+/// <summary>The result of a script or notebook. If the task fails, this result is stored as the task's checkpoint.</summary>
 public sealed record CodeResult
 {
     /// <summary>The exit code, or 128 plus the number of the signal that killed the process; null if the cluster stopped it.</summary>

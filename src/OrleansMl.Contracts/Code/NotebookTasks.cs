@@ -6,6 +6,6 @@ public static class NotebookTasks
     /// <summary>The task kind.</summary>
     public const string Kind = "notebook";
 
-    /// <summary>The task's file with the executed notebook. A task that failed has it too, unless no kernel was found.</summary>
+    /// <summary>The task's file with the executed notebook. The file is saved even if the task fails, unless no Jupyter kernel was found.</summary>
     public const string ExecutedFile = "outputs/executed.ipynb";
 }

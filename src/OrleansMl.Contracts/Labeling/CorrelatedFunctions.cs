@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>Two labeling functions that vote alike more often than their accuracies explain.</summary>
+/// <summary>Two labeling functions that agree more often than independent functions would.</summary>
 public sealed record CorrelatedFunctions
 {
     /// <summary>The name of one function.</summary>

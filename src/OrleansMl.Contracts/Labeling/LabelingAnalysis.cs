@@ -26,7 +26,7 @@ public sealed record LabelingAnalysis
     /// <summary>Pairs of functions that do not provide independent evidence.</summary>
     public IReadOnlyList<CorrelatedFunctions> Correlated { get; init; } = [];
 
-    /// <summary>The functions that had to be computed for some or all rows. The votes of the others were cached.</summary>
+    /// <summary>The functions that had to be computed for some or all rows. The votes of functions that are not listed came from the cache.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 
     /// <summary>Warnings and remarks, one sentence or two per entry.</summary>

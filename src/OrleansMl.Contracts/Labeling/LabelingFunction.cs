@@ -9,7 +9,7 @@ public sealed record LabelingFunction
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The labeling that defines the function, its name there, and its own version: <c>spam:has_link@2</c>.</summary>
+    /// <summary>The function's ID in the form <c>LABELING:FUNCTION@VERSION</c>, such as <c>spam:has_link@2</c>. The ID names the labeling that defines the function.</summary>
     [Id(1)]
     public required string Id { get; init; }
 
@@ -21,7 +21,7 @@ public sealed record LabelingFunction
     [Id(3)]
     public required string Text { get; init; }
 
-    /// <summary>The complete rule as JSON. Equal definitions vote alike.</summary>
+    /// <summary>The complete rule as JSON. Functions with the same definition cast the same votes.</summary>
     [Id(4)]
     public required string Definition { get; init; }
 }

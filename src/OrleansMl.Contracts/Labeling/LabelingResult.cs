@@ -48,10 +48,10 @@ public sealed record LabelingResult
     /// <summary>The number of labeling functions.</summary>
     public int Functions { get; init; }
 
-    /// <summary>The functions that had to be computed for some or all rows. The votes of the others were cached.</summary>
+    /// <summary>The functions that had to be computed for some or all rows. The votes of functions that are not listed came from the cache.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 
-    /// <summary>Whether nothing had changed, so that the existing version was returned. Set by the clients from the task's <c>ReusedFromId</c>.</summary>
+    /// <summary>True if the task returned the existing dataset version because its inputs were unchanged. The client libraries set this property if the task has a <c>ReusedFromId</c>.</summary>
     public bool IsReused { get; init; }
 
     /// <summary>Warnings and remarks, one sentence or two per entry.</summary>

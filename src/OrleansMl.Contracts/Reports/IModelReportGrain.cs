@@ -15,7 +15,7 @@ public interface IModelReportGrain : IGrainWithStringKey
 
     /// <summary>Stores a report whose file is in the artifact store; durable when this returns.</summary>
     /// <param name="report">The report.</param>
-    /// <param name="replace">Whether it replaces a stored report of the same length. Otherwise that one is kept.</param>
+    /// <param name="replace">True to replace a stored report of the same kind (short or full); false to keep the stored report.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NotFoundException">The version was deleted.</exception>
     [Alias("Store")]

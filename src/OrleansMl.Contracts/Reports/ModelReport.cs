@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>A report on a model version. Its sections share one shape, so a renderer needs to know none of them.</summary>
+/// <summary>A report on a model version. All sections have the same structure, so one renderer can display any section.</summary>
 public sealed record ModelReport
 {
     /// <summary>The names of the sections, in reading order.</summary>
@@ -28,7 +28,7 @@ public sealed record ModelReport
     /// <summary>The number of evaluated rows.</summary>
     public int Rows { get; init; }
 
-    /// <summary>Whether the model was not trained on the evaluated rows; null if that is unknown, as it is for an imported model.</summary>
+    /// <summary>True if the evaluated rows were held out from training. Null if that is unknown, for example for an imported model.</summary>
     public bool? IsHeldOut { get; init; }
 
     /// <summary>One sentence on the evaluated rows, such as <c>Evaluated on 400 held-out test rows of churn@1.</c></summary>

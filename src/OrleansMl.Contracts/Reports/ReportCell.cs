@@ -16,7 +16,7 @@ public readonly record struct ReportCell(double? Number, string? Text)
     /// <summary>Creates a cell with a string; null gives an empty cell.</summary>
     public static implicit operator ReportCell(string? text) => new(null, text);
 
-    /// <summary>Formats the cell. Numbers from 1,000 and integers have no decimals; others have four significant digits.</summary>
+    /// <summary>Formats the cell. Numbers of 1,000 or more are rounded to integers. Smaller numbers have up to four significant digits.</summary>
     public override string ToString() =>
         Number switch
         {

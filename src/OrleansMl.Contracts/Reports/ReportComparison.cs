@@ -64,7 +64,7 @@ public sealed record ReportComparison
         if ((report.Dataset, report.Split) != (against.Dataset, against.Split))
             yield return $"The versions were evaluated on different rows, so differences may come from the data. {report.Model}: {report.Basis} {against.Model}: {against.Basis}";
         if (report.IsFull != against.IsFull)
-            yield return $"Only {(report.IsFull ? report.Model : against.Model)} has a full report, so some metrics and findings exist on one side only.";
+            yield return $"Only {(report.IsFull ? report.Model : against.Model)} has a full report, so some metrics and findings are missing for the other version.";
 
         var others = against.GetMetrics();
         foreach (var (name, metric) in report.GetMetrics())

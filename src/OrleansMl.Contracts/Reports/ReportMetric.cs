@@ -17,6 +17,6 @@ public sealed record ReportMetric
     /// <summary>The 95% confidence interval; null if none was computed.</summary>
     public ConfidenceInterval? Interval { get; init; }
 
-    /// <summary>Whether higher values are better; null if neither direction is.</summary>
+    /// <summary>Whether higher values are better; null if the metric has no preferred direction.</summary>
     public bool? HigherIsBetter { get; init; }
 }

@@ -76,7 +76,7 @@ public abstract record CodeDocument : IUsesResources
     public long? Memory { get; init; }
 
     /// <summary>How often failed code is run again.</summary>
-    [Key("How often the code is run again after it fails. Attempts lost with a silo do not count.")]
+    [Key("The number of retries if the code fails. A restart after a silo failure does not count as a retry.")]
     [Range(0, MaxRetries)]
     public int Retries { get; init; }
 

@@ -13,14 +13,14 @@ public sealed record ScriptDocument : CodeDocument
     public const string Kind = "script";
 
     /// <summary>The command-line arguments.</summary>
-    [Key("Command-line arguments. Each parameter follows them as --NAME VALUE.", Unset = "none")]
+    [Key("Command-line arguments. The task's parameters are appended to the command line as --NAME VALUE.", Unset = "none")]
     [Form(typeof(ArgumentsRule))]
     public IReadOnlyList<string> Args { get; init; } = [];
 
     /// <summary>The number of workers.</summary>
     [Key(
-        "The number of processes, each on its own slot and with torchrun's variables. All start together.",
-        Unset = "one process, without those variables"
+        "The number of processes, which all start together. Each process gets its own compute slot and the environment variables that torchrun sets.",
+        Unset = "one process, without torchrun's variables"
     )]
     [Range(1, 256)]
     public int? Workers { get; init; }

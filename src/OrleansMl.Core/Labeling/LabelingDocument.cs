@@ -73,14 +73,14 @@ public sealed record LabelingDocument
 
     /// <summary>The treatment of rows without a label.</summary>
     [Key(
-        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes. With 30 or more known labels auto means prior, and otherwise drop."
+        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes. The value auto acts as prior if people have labeled at least 30 rows outside the test split, and as drop otherwise."
     )]
     public UnlabeledRows Unlabeled { get; init; }
 
     /// <summary>The label column.</summary>
     [Key(
         "The name of the label column in the labeled dataset.",
-        Unset = "the name of known_labels, or label"
+        Unset = "the column named in known_labels if that key is set, otherwise 'label'"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Label { get; init; }

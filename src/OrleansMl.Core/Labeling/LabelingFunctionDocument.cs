@@ -37,7 +37,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>A SQL expression.</summary>
     [Key(
-        "A SQL condition, or without vote an expression that returns a class or NULL to abstain.",
+        "A SQL expression. If 'vote' is set, the function votes when the expression is true. Otherwise, the expression returns the class to vote for, or NULL to abstain.",
         Unset = "none"
     )]
     [Text("a SQL expression", 10_000)]
@@ -96,7 +96,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>The model's class.</summary>
     [Key(
-        "For model with vote: the model's class that leads to the vote.",
+        "For model: the function votes for the class in 'vote' when the model predicts this class.",
         Unset = "the same as vote"
     )]
     [Form(typeof(ScalarTextRule), "a class name")]
@@ -118,7 +118,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>Shared functions.</summary>
     [Key(
-        "Functions of another labeling: LABELING for all, LABELING:FUNCTION or LABELING:FUNCTION@VERSION. The version is fixed when you save.",
+        "Includes functions from another labeling. Write LABELING to include all of its functions, or LABELING:FUNCTION or LABELING:FUNCTION@VERSION to include one. The version is fixed when you save.",
         Unset = "none"
     )]
     [Text(

@@ -44,14 +44,14 @@ public sealed record ReportDocument : IUsesResources
     public string? Label { get; init; }
 
     /// <summary>The columns whose groups get their own metrics.</summary>
-    [Key("Columns whose values each get their own metrics.", Unset = "none")]
+    [Key("The columns to group the rows by. The report shows the metrics of each group.", Unset = "none")]
     [Text("a column name", 256)]
     [Count(0, 20)]
     public IReadOnlyList<string> Groups { get; init; } = [];
 
     /// <summary>The attack strength.</summary>
     [Key(
-        "The largest change of each value in an attack (L∞): for pixels on a scale of 0 to 1, for numbers and vectors in standard deviations of their column."
+        "The largest change that an attack may make to each value (the L∞ bound). Pixels are measured on a scale of 0 to 1. Numbers and vectors are measured in standard deviations of their column."
     )]
     [Range(0, 10, Above = true)]
     public double AttackEpsilon { get; init; } = 0.1;
@@ -89,7 +89,7 @@ public sealed record ReportDocument : IUsesResources
 
     /// <summary>The inspected layer.</summary>
     [Key(
-        "The layer of a network whose most activating rows are shown, such as combiner.1.",
+        "The network layer to inspect, such as combiner.1. The report shows the rows that activate this layer most strongly.",
         Unset = "for images, the last activation"
     )]
     [Text("a layer name", 512)]

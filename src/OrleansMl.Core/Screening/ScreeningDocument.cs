@@ -31,7 +31,7 @@ public sealed record ScreeningDocument : IUsesResources
     /// <summary>The lowest score that is flagged.</summary>
     [Key(
         "Flag the rows with at least this score.",
-        Unset = "as many rows as possible, of which an estimated two thirds or more are mislabeled"
+        Unset = "the lowest score at which an estimated two thirds of the flagged rows are mislabeled"
     )]
     [Range(0, 1, Above = true)]
     public double? MinScore { get; init; }

@@ -27,7 +27,7 @@ public static class ScreeningNotes
 
         if (!ranking.HasSignal)
             notes.Add(
-                "The inputs hardly predict the labels, so no row is flagged as mislabeled. If they should, check whether the labels are shifted or shuffled."
+                "The inputs hardly predict the labels, so no row is flagged as mislabeled. If you expect the inputs to be predictive, check whether the labels are shifted or shuffled."
             );
         else if (
             ranking.Accuracy < ReliableAccuracy

@@ -43,12 +43,12 @@ internal static class CodeEndpoints
             .WithName("readWorkLogs")
             .TakesQuery(
                 "attempt",
-                "The attempt of the previous response; default 1.",
+                "To continue reading the log, pass the 'attempt' value from the previous response; default 1.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
                 "offset",
-                "The offset of the previous response; default 0.",
+                "To continue reading the log, pass the 'offset' value from the previous response; default 0.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(

@@ -42,7 +42,7 @@ internal static class LabelingEndpoints
             .Needs(Permission.Train)
             .Audited("labeling.save", "labeling", "labeling")
             .WithSummary(
-                "Create or update a labeling; tasks of the kinds label-analysis and label analyze and apply it"
+                "Create or update a labeling; to analyze or apply it, submit a 'label-analysis' or 'label' task"
             )
             .Accepts<string>("application/json", DocumentText.Types);
         labelings

@@ -56,7 +56,7 @@ public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels sto
         List<string> notes = [];
         if (used.Count < manual.Labels.Count)
             notes.Add(
-                $"Manual labels that match no row of {resolved.Dataset.Id} or no class of {resolved.Id}, and were not used: {manual.Labels.Count - used.Count:N0}."
+                $"Manual labels that were ignored because their row is not in {resolved.Dataset.Id} or their class is not in {resolved.Id}: {manual.Labels.Count - used.Count:N0}."
             );
         if (matched > used.Count)
             notes.Add(
@@ -64,7 +64,7 @@ public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels sto
             );
         if (replaced > 0)
             notes.Add(
-                $"Rows on which a manual label replaces a different one in '{resolved.Labeling.KnownLabels}': {replaced:N0}."
+                $"Rows whose manual label overrides a different label in the column '{resolved.Labeling.KnownLabels}': {replaced:N0}."
             );
 
         return notes;

@@ -111,14 +111,14 @@ internal sealed partial class ReportBuilder(
 
         string? workerObstacle = null;
         if (!isTrainedHere)
-            workerObstacle = "the model was imported, so it can only be queried";
+            workerObstacle = "the model was imported, so the report can use only its predictions";
         else if (worker is null)
             workerObstacle = "it is part of the full report (--full)";
 
         var networkObstacle = plan switch
         {
             null when isTrainedHere =>
-                "an ensemble, or a model of release 0.1.0, has no single network to take gradients of",
+                "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
             { Trees: not null } => "a tree model has no gradients",
             _ => workerObstacle,
         };

@@ -68,7 +68,7 @@ internal sealed class ReportDataLoader(
             selection = selection with
             {
                 MembershipObstacle =
-                    "labeling functions labeled the training rows, so their losses cannot be compared with those of other rows",
+                    "the training labels came from labeling functions, so the losses of training rows and held-out rows are not comparable",
             };
 
         var rows = await ScoringCalls.OffPoolAsync(
@@ -83,12 +83,12 @@ internal sealed class ReportDataLoader(
             weakLabels is null ? null : ProbabilisticLabels.Describe([weakLabels], selection.Split),
             subject.Training is null
                 ? null
-                : $"The training rows are those of {subject.Training.Id}, which the model's import named.",
+                : $"The report takes the training rows from {subject.Training.Id}, the dataset that was specified when the model was imported.",
             unlabeled > 0
                 ? $"{unlabeled:N0} rows without a value in '{target.Truth.Name}' were left out."
                 : null,
             omitted > 0
-                ? $"{omitted:N0} columns that the model does not read were left out; name one with --group to include it."
+                ? $"{omitted:N0} columns that are not model inputs were left out of the report. To include one of these columns, pass it to --group."
                 : null,
             target.Others.Count > 0
                 ? $"The report describes the target '{target.Output}'. Use --label for the others: {string.Join(", ", target.Others)}."

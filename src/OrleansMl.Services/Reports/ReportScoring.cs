@@ -123,7 +123,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             general.AddFinding(
                 FindingSeverity.Warning,
                 "unscorable_rows",
-                $"The model cannot score some rows, and all metrics leave them out. In the first, {evaluated.Reason}.",
+                $"The model cannot score some rows, and all metrics leave them out. The first error was: {evaluated.Reason}.",
                 $"{evaluated.Rejected:N0} of {evaluated.Rejected + rows.Count:N0} rows",
                 "Fix these values, or train a model that accepts them."
             );

@@ -106,7 +106,7 @@ public sealed class ScreeningWork(
         var note =
             kept == 0
                 ? ""
-                : $" It keeps the {kept:N0} flagged validation and test rows, because removing hard rows there would inflate every score.";
+                : $" The saved dataset keeps the {kept:N0} flagged validation and test rows, because removing difficult rows from those splits would inflate every score.";
         return result with
         {
             Saved = saved.Id,

@@ -24,7 +24,7 @@ public sealed record ScreeningResult
     /// <summary>The estimated fraction of wrong labels among the rows without a trigger, 0 to 1.</summary>
     public required double NoiseRate { get; init; }
 
-    /// <summary>The fraction of those rows whose given label the out-of-fold predictions match, 0 to 1.</summary>
+    /// <summary>The accuracy of the out-of-fold predictions against the given labels, 0 to 1. Rows with a backdoor trigger are excluded.</summary>
     public required double Accuracy { get; init; }
 
     /// <summary>The suspected backdoors.</summary>

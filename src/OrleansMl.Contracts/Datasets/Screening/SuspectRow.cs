@@ -12,7 +12,7 @@ public sealed record SuspectRow
     /// <summary>The label in the dataset.</summary>
     public required string GivenLabel { get; init; }
 
-    /// <summary>The most probable label. For an unsuspicious row it is the given one.</summary>
+    /// <summary>The most probable label. If the row's label looks correct, the suggestion equals that label.</summary>
     public required string SuggestedLabel { get; init; }
 
     /// <summary>The estimated probability that the given label is wrong, 0 to 1. It is 1 for rows with a backdoor trigger.</summary>

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Datasets.Screening;
 
-/// <summary>A pixel pattern that comes with one label, in images that otherwise look like other classes.</summary>
+/// <summary>A suspected backdoor trigger: a pixel pattern shared by images that have the same label but look like other classes.</summary>
 public sealed record SuspectedBackdoor
 {
     /// <summary>The image column.</summary>
     public required string Column { get; init; }
 
-    /// <summary>The label that the pattern forces.</summary>
+    /// <summary>The backdoor's target class: the label of the images that contain the pattern.</summary>
     public required string Label { get; init; }
 
     /// <summary>Up to 16 pixels of the pattern. Pixels that have the same value in most clean images are left out.</summary>

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>The labels that people gave to a labeling's rows, keyed by the labeling's name. A client's token overrides the <c>annotator</c> arguments.</summary>
+/// <summary>The labels that people gave to a labeling's rows, keyed by the labeling's name. If the client authenticates with a token, the name in the token is used instead of the <c>annotator</c> argument.</summary>
 [Alias("oml.IManualLabelsGrain")]
 [ClientAccess(Permission.Read, ClientScope.None, OwnerOnly = true)]
 [GrainResource(ResourceKind.Labeling)]
@@ -30,7 +30,7 @@ public interface IManualLabelsGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns 1 to 200 rows whose labels are tied, disputed or probably wrong. Each part, from 1, checks another 20,000 labeled rows.</summary>
+    /// <summary>Returns 1 to 200 rows whose labels are tied, disputed or probably wrong. Labeled rows are checked in parts of about 20,000; <paramref name="part"/> selects the part, starting at 1.</summary>
     [Alias("Review")]
     [ResponseTimeout("00:05:00")]
     Task<LabelQueue> ReviewAsync(int count, int part, CancellationToken cancellationToken);

@@ -9,11 +9,11 @@ public sealed record LabelAgreement
     [Id(0)]
     public required int Rows { get; init; }
 
-    /// <summary>Those of the rows whose labels are not all the same.</summary>
+    /// <summary>The number of rows to which people gave different labels.</summary>
     [Id(1)]
     public required int Conflicts { get; init; }
 
-    /// <summary>Krippendorff's alpha for nominal data: 1 is perfect agreement, 0 is chance. Null without such rows, or if they have only one class.</summary>
+    /// <summary>Krippendorff's alpha for nominal data: 1 is perfect agreement, 0 is chance. Null if no row was labeled twice, or if all compared labels are the same class.</summary>
     [Id(2)]
     public double? Alpha { get; init; }
 

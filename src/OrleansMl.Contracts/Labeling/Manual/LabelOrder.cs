@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelOrder")]
 public enum LabelOrder
 {
-    /// <summary>Active learning: cluster representatives first, then uncertain rows, mixed with rows on which the labeling functions conflict.</summary>
+    /// <summary>Active learning. This order starts as <see cref="Diversity"/> and switches to <see cref="Uncertainty"/> once enough rows are labeled. Rows on which the labeling functions disagree are mixed in.</summary>
     Active = 0,
 
     /// <summary>Rows about which a classifier trained on the labels so far is least certain.</summary>
@@ -14,7 +14,7 @@ public enum LabelOrder
     /// <summary>Rows on which the labeling functions conflict most.</summary>
     Disagreement = 2,
 
-    /// <summary>Rows that represent clusters without labels.</summary>
+    /// <summary>A typical row from each cluster of similar rows that has no label yet.</summary>
     Diversity = 3,
 
     /// <summary>Rows of all splits, in random order.</summary>

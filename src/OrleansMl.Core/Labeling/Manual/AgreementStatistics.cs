@@ -101,7 +101,7 @@ public static class AgreementStatistics
     private static IEnumerable<string> Notes(int rows, double? alpha, int annotators)
     {
         if (rows == 0)
-            yield return "No row has labels from two people yet. Have a second person label in the order 'overlap'.";
+            yield return "No row has labels from two people yet. Ask a second person to label the same rows, with 'oml label next --order overlap' or the console's 'Second opinion' tab.";
         else if (alpha is null)
             yield return "Alpha is undefined, because all labels of these rows have the same class.";
         else if (rows < MinReliableRows)

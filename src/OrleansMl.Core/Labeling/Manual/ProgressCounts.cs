@@ -62,7 +62,7 @@ public static class ProgressCounts
 
         var openTests = labels.Entries.Where(labels.Index.IsTest).Skip(progress.Test);
         if (progress.Manual > 0 && progress.Test < MinTestRows && openTests.Any())
-            yield return $"Labeled test rows: {progress.Test}. Test metrics need at least {MinTestRows}; label some in the order 'test'.";
+            yield return $"Labeled test rows: {progress.Test}. Reliable test metrics need at least {MinTestRows}. To get test rows to label, choose the row order 'test' (--order test).";
 
         if (labels.Absent.Count > 0)
             yield return $"Labeled rows that are not in {progress.Dataset}: {labels.Absent.Count}. Their labels are kept, and apply again if the rows return.";

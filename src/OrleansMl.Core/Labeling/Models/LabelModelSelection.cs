@@ -128,11 +128,11 @@ public static class LabelModelSelection
                 )
             );
 
-        var shortage = $"Cross-validation needs {MinKnownLabels} labeled rows and has {labels}.";
+        var shortage = $"Comparing the label models needs {MinKnownLabels} labeled rows outside the test split, but there are {labels}.";
         return objection is null
             ? (
                 LabelModelKind.Generative,
-                $"{shortage} The generative model was chosen because the overlaps of the functions fit its assumptions."
+                $"{shortage} The generative model was chosen because the functions overlap enough and appear to be conditionally independent."
             )
             : (
                 LabelModelKind.MajorityVote,

@@ -159,7 +159,7 @@ internal sealed class FeatureImportance(
                 ? $"The model predicts '{context.Label}' almost perfectly from '{name}' alone, which may leak the target."
                 : $"The model relies almost entirely on '{name}'.",
             $"{fraction:0%} of all importance; shuffling it changes the mean {LossName} from {loss:G3} to {loss + increase:G3}",
-            $"Check that '{name}' is known at prediction time and is not derived from '{context.Label}'. Otherwise, exclude it and train again."
+            $"Check that '{name}' is known at prediction time and is not derived from '{context.Label}'. If '{name}' leaks the target, exclude it and train again."
         );
         return isLeak;
     }
@@ -196,7 +196,7 @@ internal sealed class FeatureImportance(
             "unused_features",
             $"The model makes almost no use of {string.Join(", ", unused.Take(NamedFeatures))}{more} in the sampled rows.",
             $"{unused.Count:N0} of {shap.Length:N0} features have less than {UnusedFraction:0.0%} of the top feature's importance",
-            "If you expected an effect, check the values. Otherwise, train without them, so that callers need not send them."
+            "If you expected these features to matter, check their values. If not, train without these features, so that prediction requests need not include them."
         );
     }
 }

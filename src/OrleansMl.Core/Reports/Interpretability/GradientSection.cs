@@ -137,7 +137,7 @@ public sealed class GradientSection : IReportSection
             _ => "the logit of the explained class",
         };
         section.AddNote(
-            $"Integrated gradients of {result.Rows.Count} rows explain {score}, with {request.Steps} Gauss-Legendre steps from a baseline: black for images, and the mean of the background rows for other inputs. Their sums miss the change in that score by at most {errors.Max():G2}."
+            $"Integrated gradients of {result.Rows.Count} rows explain {score}, with {request.Steps} Gauss-Legendre steps from a baseline. The baseline is black for images, and the mean of the background rows for other inputs. A row's attributions should add up to its score minus the baseline's score; the largest mismatch is {errors.Max():G2}."
         );
         if (relative > AcceptableError)
             section.AddNote(

@@ -37,7 +37,7 @@ internal static class PartialDependence
                 {
                     Name = $"partial_dependence_{rank + 1}",
                     Description =
-                        $"The mean prediction for {rows:N0} rows when all of them are given each value.",
+                        $"The mean prediction over {rows:N0} rows when this feature is set to the plotted value in every row.",
                     Series =
                     [
                         .. ElementsOf(sample, element)

@@ -25,7 +25,7 @@ internal sealed class TopActivations(
         var title =
             $"Rows that most activate {layer.Name} ({layer.Kind}, {activations[0].Length} units)";
         var description =
-            $"The top rows of {rows.Count:N0}, first by the mean of all units and then for single units. A convolution's unit is a channel.";
+            $"The rows with the highest activations among {rows.Count:N0} sampled rows. Rows are ranked by the layer's mean activation, and then separately for each selected unit. In a convolutional layer, a unit is a channel.";
         var table = new ReportTable
         {
             Name = "top_activations",

@@ -45,17 +45,17 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
         if (splits.Group is { } group)
         {
             section.AddNote(
-                $"The dataset is split by '{group}', so the attack tells whether a row's group was in the training data. Its intervals treat rows as independent, and may be too narrow."
+                $"The dataset is split by '{group}', so the attack tests whether a row's group was in the training data. The confidence intervals treat rows as independent, and may be too narrow."
             );
             return rows with
             {
-                Dependence = $"the dataset is split by '{group}', but ε protects single rows",
+                Dependence = $"the dataset is split by '{group}', but ε covers individual rows, not groups",
             };
         }
 
         if (splits.Kind is SplitKind.Given || context.Version.Lineage.Config is null)
             section.AddNote(
-                "The training rows and the held-out rows were chosen outside the cluster. If they are not a random split of the same data, that difference also looks like membership."
+                "The training rows and the held-out rows were chosen outside the cluster. If they are not a random split of the same data, the attack can succeed even though the model leaks nothing."
             );
         return rows;
     }
@@ -64,7 +64,7 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     {
         if (context.Version.Lineage.Parent is { } parent)
             section.AddNote(
-                $"The model was fine-tuned from {parent}. Rows count as members if they are in the training split, whichever version was trained on them."
+                $"The model was fine-tuned from {parent}. The attack counts every row of the training split as a member, even if only an earlier version was trained on that row."
             );
         if (
             ReportTarget.ConfigOf(context.Version)?.Trainer.MaxSteps is not null
@@ -94,11 +94,11 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
             [.. NonMembers.Where(row => !shared.Contains(others[row]))]
         );
         section.AddNote(
-            $"{Members.Length - kept.Members.Length:N0} training rows and {NonMembers.Length - kept.NonMembers.Length:N0} held-out rows were left out of the attack, because the same inputs occur on both sides. Copies of rows that were not sampled remain, and weaken the attack."
+            $"{Members.Length - kept.Members.Length:N0} training rows and {NonMembers.Length - kept.NonMembers.Length:N0} held-out rows were left out of the attack, because the same inputs occur in both splits. Only the sampled rows were checked for duplicates, so undetected duplicates may make the attack look weaker than it is."
         );
         return kept with
         {
-            Dependence = "the dataset has duplicate rows, but ε protects single rows",
+            Dependence = "the dataset has duplicate rows, but ε covers individual rows, not sets of copies",
         };
 
         long[] Fingerprints(ReportRows rows)
@@ -121,7 +121,7 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     {
         var window = Math.Max(MinWindow, NonMembers.Length / 2);
         section.AddNote(
-            $"The dataset is split by time ('{time}'), so the attack compares the latest training rows with the earliest held-out rows. Drift between them still looks like membership; to separate the two, train on a random split."
+            $"The dataset is split by time ('{time}'), so the attack compares the latest training rows with the earliest held-out rows. Data drift alone can still raise the attack's AUC. To rule out drift, train on a random split."
         );
         return new MembershipRows(
             [.. Members.OrderByDescending(TimeOf(context.Training)).Take(window)],

@@ -127,7 +127,7 @@ public sealed class MembershipSection : IReportSection
                 "privacy_promise_contradicted",
                 "The attack recognizes training rows more often than the differential-privacy guarantee allows.",
                 figure,
-                "Check that the held-out rows are a random sample of the same data, and that no record occurs twice. Do not rely on the guarantee until then."
+                "Check that the held-out rows are a random sample of the same data, and that no record occurs twice. Do not rely on the guarantee until you have found the cause."
             );
     }
 
@@ -174,7 +174,7 @@ public sealed class MembershipSection : IReportSection
                 Name = "rows_at_risk",
                 Title = "Training rows most at risk",
                 Description =
-                    $"The rows that the {attack.Title} is most certain of. To find a row, it must also accuse the given fraction of held-out rows.{caveat}",
+                    $"The training rows that the {attack.Title} identifies most confidently. A row's false-positive rate is the fraction of held-out rows that look at least as much like training rows.{caveat}",
                 Columns = ["row_number", context.Label, "loss", "false-positive rate"],
                 Rows =
                 [
@@ -224,9 +224,9 @@ public sealed class MembershipSection : IReportSection
             section.AddFinding(
                 FindingSeverity.Info,
                 "membership_or_drift",
-                "Training rows can be told from later rows, either because the model memorized them or because the data drifted.",
+                "The attack can distinguish training rows from later rows, either because the model memorized them or because the data drifted.",
                 figure,
-                "Train on a random split of the same rows to see which it is."
+                "To distinguish memorization from drift, train again with a random split of the same rows."
             );
         else
             section.AddFinding(
@@ -234,7 +234,7 @@ public sealed class MembershipSection : IReportSection
                 "membership_inference",
                 "The model's predictions reveal which rows it was trained on.",
                 figure,
-                $"If being in the data is sensitive, {remedy}."
+                $"If it must stay secret which records were in the training data, {remedy}."
             );
     }
 }

@@ -85,7 +85,7 @@ internal static class Calibration
             FindingSeverity.Warning,
             "miscalibrated",
             "The predicted probabilities do not match the observed frequencies.",
-            $"expected calibration error {error:0.000}; a probability of {worst.Claimed:0.0%} came true in {worst.Observed:0.0%} of {worst.Rows:N0} rows",
+            $"expected calibration error {error:0.000}; in the worst bin ({worst.Rows:N0} rows), the mean predicted probability is {worst.Claimed:0.0%} but the observed frequency is {worst.Observed:0.0%}",
             Advise(scored, isShifted)
         );
     }
@@ -151,7 +151,7 @@ internal static class Calibration
             Name = "calibration_curve",
             Title = "Calibration curve",
             Description =
-                $"The rows are binned by their probability of {subject}, in bins of equal size. Below the diagonal, the probabilities are too high.",
+                $"The rows are binned by their probability of {subject}, with about the same number of rows in each bin. A point below the diagonal means that the predicted probabilities are too high.",
             Kind = ChartKind.Line,
             XLabel = "Mean predicted probability",
             YLabel = "Observed frequency",

@@ -30,7 +30,7 @@ internal static class ClassScores
                 Title = "Scores by class",
                 Description =
                     present.Length > MaxTableClasses
-                        ? $"The {MaxTableClasses} of {present.Length:N0} classes with the lowest F1."
+                        ? $"There are {present.Length:N0} classes. The table shows the {MaxTableClasses} with the lowest F1."
                         : "The class with the lowest F1 comes first.",
                 Columns = ["class", "rows", "predicted", "precision", "recall", "f1"],
                 Rows =

@@ -42,7 +42,7 @@ public static class ConfusionChart
             Title = "Confusion matrix",
             Description = isComplete
                 ? "The diagonal counts the correct predictions."
-                : $"The {MaxMatrixClasses} of {present.Length:N0} classes that are involved in the most errors.",
+                : $"There are {present.Length:N0} classes. The matrix shows the {MaxMatrixClasses} that are involved in the most errors.",
             Kind = ChartKind.HeatMap,
             XLabel = "Predicted",
             YLabel = "Actual",

@@ -65,7 +65,7 @@ internal static class GroupScores
         var large = groups.FindAll(group => group.Rows.Length >= SliceSearch.MinRows);
         if (large.Count < groups.Count)
             section.AddNote(
-                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so they do not count towards its worst score and gap."
+                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so the worst-group and gap metrics ignore them."
             );
         if (large.Count == 0)
             return;
@@ -199,7 +199,7 @@ internal static class GroupScores
             "weak_group",
             $"The model is significantly worse for the group '{weakest.Label}' of '{column}'.",
             WeakSlices.Compare(scored, weakest.Rows),
-            "Check that the group has enough training rows and that its labels are as reliable as the others."
+            "Check that the group has enough training rows and that its labels are as reliable as those of other groups."
         );
     }
 

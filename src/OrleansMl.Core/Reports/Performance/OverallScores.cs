@@ -50,7 +50,7 @@ internal static class OverallScores
             section.AddNote($"The 95% confidence intervals {estimator.Method}.");
         if (scored.Threshold is { } threshold && context.PositiveClass is { } predicted)
             section.AddNote(
-                $"The model predicts '{context.Classes[predicted]}' above a probability of {ScoredRows.Format(threshold)}."
+                $"The model predicts '{context.Classes[predicted]}' when that class's probability is above {ScoredRows.Format(threshold)}."
             );
 
         CompareWithBaseline(scored, [.. reported.Select(metric => metric.Name)], section);

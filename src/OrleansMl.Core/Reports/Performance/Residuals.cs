@@ -179,7 +179,7 @@ internal static class Residuals
             "miscalibrated",
             "The predicted quantile does not cover the intended fraction of the values.",
             $"{covered:0.0%} of the values are at or below the {level:0.#%} quantile",
-            "Retrain on recent rows, or with more regularization if the coverage is right on the training rows."
+            "Retrain on recent rows. If the coverage is correct on the training rows, the model may be overfitting, so add regularization."
         );
     }
 

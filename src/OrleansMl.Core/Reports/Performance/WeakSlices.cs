@@ -64,7 +64,7 @@ internal static class WeakSlices
                 Name = "weak_slices",
                 Title = "Weak slices",
                 Description =
-                    $"Found among {method}. Each slice is tested without the rows of those above it.",
+                    $"The search tested {method}. The test of each slice excludes the rows of the slices listed above it.",
                 Columns =
                 [
                     "slice",
@@ -86,7 +86,7 @@ internal static class WeakSlices
             $"The model is worse where {first.Condition}{(slices.Count > 1 ? $", one of {slices.Count} weak slices" : "")}.",
             Compare(scored, first.Rows),
             severe is null
-                ? "If these rows matter, add an input that helps to tell them apart."
+                ? "If these rows matter, add an input that helps to predict their target."
                 : "Check the labels of these rows, then add similar training rows or an input that explains them."
         );
     }

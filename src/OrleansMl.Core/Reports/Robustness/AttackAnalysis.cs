@@ -76,7 +76,7 @@ internal sealed class AttackAnalysis
     {
         if (_features.Any(feature => feature.Role is FeatureRole.Image))
             _section.AddNote(
-                $"At ε = {_epsilon}, each pixel changes by at most {_epsilon} on a scale of 0 to 1. The query attack sends bytes, which change by at most {SquareProposals.LevelsAt(_epsilon)}."
+                $"At ε = {_epsilon}, each pixel changes by at most {_epsilon} on a scale of 0 to 1. The query attack uses 8-bit pixels, and changes each by at most {SquareProposals.LevelsAt(_epsilon)} of 255 levels."
             );
         if (_features.Any(feature => feature.Role is FeatureRole.Number))
             _section.AddNote(
@@ -92,7 +92,7 @@ internal sealed class AttackAnalysis
             .ToList();
         if (unchanged.Count > 0)
             _section.AddNote(
-                $"No attack changes dates, constants, or integers for which ε allows less than 1: {ImportedColumns.Quote(unchanged)}."
+                $"These columns were not attacked, because they are dates, constants, or integers whose allowed change is less than 1: {ImportedColumns.Quote(unchanged)}."
             );
     }
 
@@ -167,7 +167,7 @@ internal sealed class AttackAnalysis
             attacked
         );
         _section.AddNote(
-            "An attack shows that a weakness exists, not that there is no other: more queries or steps can do more damage."
+            "A failed attack does not prove that the model is robust. An attack with more queries or steps may fool the model on more rows."
         );
 
         double[] Rerun(
@@ -206,7 +206,7 @@ internal sealed class AttackAnalysis
             attacked
         );
         _section.AddNote(
-            $"The edit attack tries up to {attack.Queries} single edits per row: another known category, or one word removed. Such an edit can also change the correct prediction."
+            $"The edit attack tries up to {attack.Queries} single edits per row: another known category, or one word removed. An edit can change the row's true label, so a changed prediction is not always an error."
         );
     }
 
@@ -314,7 +314,7 @@ internal sealed class AttackAnalysis
             "masked_gradients",
             "The query attack succeeds where PGD fails, so the model's gradients are masked and PGD overstates its robustness.",
             $"the query attack is stronger on {missed:N0} of {queried.Length:N0} rows; {_score.Name} {_score.Format(_score.Of(queried))}, against {_score.Format(_score.Of(followed))} under PGD",
-            $"Test robustness.query_{_score.Suffix} in promotion rules too, and look for saturated activations or extremely confident outputs."
+            $"Add robustness.query_{_score.Suffix} to your promotion rules. Check the network for saturated activations or extremely confident outputs."
         );
     }
 }

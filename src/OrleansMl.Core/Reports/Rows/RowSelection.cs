@@ -96,7 +96,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
             : new(
                 split,
                 IsHeldOut: null,
-                "the model's training rows are unknown. Name them when you import the model (--dataset), with the same columns as the evaluated rows"
+                "the model's training rows are unknown. When you import the model, pass its training dataset as --dataset. That dataset must have the same columns as the evaluated rows"
             );
     }
 

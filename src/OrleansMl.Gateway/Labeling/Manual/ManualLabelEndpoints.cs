@@ -42,7 +42,7 @@ internal static class ManualLabelEndpoints
             .TakesQuery("count", CountText, JsonSchemaType.Integer)
             .TakesQuery(
                 "part",
-                "Which 20,000 labeled rows a classifier checks; default 1.",
+                "The part of the labeled rows to check for wrong labels; default 1. Each part has about 20,000 rows.",
                 JsonSchemaType.Integer
             );
         labeling

@@ -130,7 +130,7 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
                 entry,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"A classifier gives this label {given:0%} and another class {best:0%}."
+                    $"A classifier gives the current label a probability of {given:0%}, but another class {best:0%}."
                 )
             );
     }
@@ -163,7 +163,7 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
     private static IEnumerable<string> Notes(int checkedRows, int part, int parts)
     {
         if (checkedRows == 0)
-            yield return $"Only ties and disputes are listed: a classifier checks the labels once there are {ActiveSelection.MinLabels} outside the test split.";
+            yield return $"Only rows on which annotators disagree are listed. The search for wrong labels needs at least {ActiveSelection.MinLabels} labeled rows outside the test split.";
         else if (parts > 1)
             yield return $"A classifier checked {checkedRows} labeled rows, which are part {part} of {parts}. Request the other parts to check the rest.";
     }

@@ -18,7 +18,7 @@ internal sealed class RowChoice(EntryLabels labels, string annotator, HashSet<in
 
     private const string Conflict = "The labeling functions disagree.";
     private const string Uncertain = "A classifier trained on the labels so far is uncertain.";
-    private const string Diverse = "Represents rows unlike those labeled so far.";
+    private const string Diverse = "This row is typical of a group of rows that has no labels yet.";
     private const string Random = "Drawn at random.";
 
     /// <summary>Fallbacks that the person should know about.</summary>
@@ -70,7 +70,7 @@ internal sealed class RowChoice(EntryLabels labels, string annotator, HashSet<in
         var isUncertain = selection.CanLearn && order is not LabelOrder.Diversity;
         if (order is LabelOrder.Uncertainty && !isUncertain)
             Notes.Add(
-                $"Uncertainty needs {ActiveSelection.MinLabels} labels of at least two classes outside the test split. Until then, rows are chosen for diversity."
+                $"Uncertainty sampling needs {ActiveSelection.MinLabels} labeled rows outside the test split, covering at least two classes. Until you have them, the order 'diversity' is used."
             );
         var rows = isUncertain
             ? selection.Choose(candidates, count)
