@@ -65,6 +65,16 @@ public sealed class DecisionTree : ISplitTree
                 : Thresholds[decision] >= 0
         );
 
+    /// <summary>Returns each split's <c>decision_type</c> such that a missing number takes the same branch as its feature's fill value.</summary>
+    /// <param name="fills">The fill values by feature. Splits on other features keep their type.</param>
+    internal IEnumerable<int> KindsWithFills(IReadOnlyDictionary<int, double> fills) =>
+        _kinds.Select(
+            (kind, decision) =>
+                fills.TryGetValue(Features[decision], out var fill)
+                    ? (MissingKnown << 2) | (fill <= Thresholds[decision] ? MissingLeft : 0)
+                    : kind
+        );
+
     /// <summary>The answer to a row.</summary>
     public double Answer(ReadOnlySpan<float> row)
     {

@@ -51,6 +51,12 @@ public sealed class HeadTrees(double[] begin, string text)
         );
     }
 
+    /// <summary>Returns the same trees, except that they score a missing number like its feature's fill value.</summary>
+    /// <param name="fills">The fill values, by numeric feature.</param>
+    /// <param name="firstIteration">The number of leading iterations that stay unchanged.</param>
+    public HeadTrees WithFills(IReadOnlyDictionary<int, double> fills, int firstIteration) =>
+        new(Begin, TreeText.FillMissing(Text, fills, firstIteration * Begin.Length));
+
     /// <summary>As arrays of a weights file.</summary>
     /// <param name="prefix">Begins their names.</param>
     public IEnumerable<SafetensorsTensor> ToArrays(string prefix)

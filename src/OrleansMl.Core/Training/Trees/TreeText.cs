@@ -8,6 +8,7 @@ internal static class TreeText
 {
     private const string TreeStart = "\nTree=";
     private const string TreesEnd = "end of trees";
+    private const string KindsKey = "decision_type=";
     private const string EmptyTree = "num_leaves=1\nnum_cat=0\nleaf_value=0\nshrinkage=1";
 
     /// <summary>Renumbers the features that the trees split on.</summary>
@@ -48,6 +49,30 @@ internal static class TreeText
                 .Chunk(treesPerIteration)
                 .SelectMany(iteration => sources.Select(i => i < 0 ? EmptyTree : iteration[i]))
         );
+    }
+
+    /// <summary>Sends a missing number down the same branches as its feature's fill value.</summary>
+    /// <param name="text">The model.</param>
+    /// <param name="fills">The fill values, by numeric feature.</param>
+    /// <param name="firstTree">The index of the first tree to change.</param>
+    public static string FillMissing(
+        string text,
+        IReadOnlyDictionary<int, double> fills,
+        int firstTree
+    )
+    {
+        var (header, trees) = Parse(text);
+        var parsed = DecisionTree.ReadAll(text);
+        for (var i = firstTree; i < trees.Count; i++)
+        {
+            var kinds = KindsKey + string.Join(' ', parsed[i].KindsWithFills(fills));
+            var lines = trees[i]
+                .Split('\n')
+                .Select(line => line.StartsWith(KindsKey, StringComparison.Ordinal) ? kinds : line);
+            trees[i] = string.Join('\n', lines);
+        }
+
+        return Format(header, trees);
     }
 
     private static void Set(List<string> header, string key, object value)

@@ -51,6 +51,7 @@ internal sealed class TreeTrainer(
     {
         LightGbm.Require();
         var parameters = TreeParameters.Of(plan.Model, plan.Trainer, threads);
+        var means = CompleteColumns.MeansOf(plan.Model, rows);
         var boosters = new List<Booster>();
         Done = state.Heads.Select((head, i) => IterationsOf(head) - BegunOf(i)).Sum();
         for (var i = 0; i < plan.Model.Heads.Count; i++)
@@ -58,7 +59,7 @@ internal sealed class TreeTrainer(
             var isDone = i < state.Heads.Count - (state.IsUnderWay ? 1 : 0);
             var booster = isDone
                 ? Booster.Read(state.Heads[i].Text)
-                : Learn(i, rows, judge, parameters, next);
+                : Learn(i, rows, judge, parameters, means, next);
             if (booster is null)
             {
                 boosters.ForEach(learnt => learnt.Dispose());
@@ -83,6 +84,7 @@ internal sealed class TreeTrainer(
         SplitTable rows,
         SplitTable? judge,
         string parameters,
+        Dictionary<int, double> means,
         Func<Func<TreesState>, Func<RoundLosses>, bool> next
     )
     {
@@ -181,7 +183,14 @@ internal sealed class TreeTrainer(
         else
             _iterations[index] = Math.Max(1, kept);
         (state.IsUnderWay, state.Best, state.BestIterations) = (false, null, 0);
-        return booster;
+        if (means.Count == 0)
+            return booster;
+
+        // The trees that a warm start inherits keep their own rule for missing values.
+        var trees = new HeadTrees(before.Begin, booster.Write(kept));
+        booster.Dispose();
+        state.Heads[^1] = trees.WithFills(means, BegunOf(index));
+        return Booster.Read(state.Heads[^1].Text);
     }
 
     /// <summary>Bins rows for one output. Outputs share no bins, because a booster keeps reading the targets that it began with.</summary>
