@@ -1,20 +1,27 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Models;
 
 /// <summary>
-/// A category's first place stands for values that training never saw. Where no training row had it, its weights are those
-/// that chance began with: here they become the mean of the others, each as often as it occurred.
+/// Replaces the random initial weights of the category values that no training row has. Index 0, which stands for unknown values, gets the
+/// frequency-weighted mean of the others. A vocabulary value without training rows, such as one of unlabeled rows only, is treated as unknown.
 /// </summary>
 internal static class NeutralValues
 {
-    /// <summary>Changes the weights of such places.</summary>
+    /// <summary>Changes the weights of such values.</summary>
     /// <param name="network">Whose weights.</param>
     /// <param name="train">The training rows.</param>
     /// <param name="isWhole">Whether they are all; else other slots may have seen what isn't among them.</param>
-    public static void Set(Network network, SplitTable train, bool isWhole = true)
+    /// <param name="inherited">The weights that a warm start reused, which were trained on other rows too; null without a warm start.</param>
+    public static void Set(
+        Network network,
+        SplitTable train,
+        bool isWhole,
+        WeightTransfer? inherited
+    )
     {
         var groups = InputGroup.Of(network.Plan);
         var joined = 0;
@@ -23,20 +30,42 @@ internal static class NeutralValues
             var input = groups[i].Inputs[0];
             if (
                 train.Features[i] is FeatureColumn.Category column
-                && (CategoryTransform)input.Transform is var transform
-                && (isWhole || transform is { Complete: true, AllowsMissing: false })
-                && SharesOf(column, train.Rows, transform) is { } shares
+                && input.Transform is CategoryTransform transform
             )
             {
+                var shares = SharesOf(column, train.Rows, transform);
                 foreach (var (name, first, step, next) in Places(network.Plan, input, joined))
-                    Set(network.Parameters, name, first, step, next, shares);
+                {
+                    var isInherited =
+                        inherited is not null
+                        && inherited.Inputs.Contains(input.Name)
+                        && inherited.Parameters.ContainsKey(name);
+                    var untrained = Untrained(shares, transform, isWhole, isInherited);
+                    if (untrained.Length > 0)
+                        Set(network.Parameters, name, first, step, next, shares, untrained);
+                }
             }
             joined += groups[i].Inputs.Sum(member => member.Width);
         }
     }
 
-    /// <summary>How often each place occurs; null when the first one does.</summary>
-    private static double[]? SharesOf(
+    /// <summary>Returns the indices, in ascending order, that cannot have been trained.</summary>
+    private static int[] Untrained(
+        double[] shares,
+        CategoryTransform transform,
+        bool isWhole,
+        bool isInherited
+    )
+    {
+        if (isWhole && !isInherited)
+            return [.. Enumerable.Range(0, shares.Length).Where(index => shares[index] == 0)];
+
+        var hasNoUnknown = isWhole || transform is { Complete: true, AllowsMissing: false };
+        return hasNoUnknown && shares[0] == 0 ? [0] : [];
+    }
+
+    /// <summary>Returns the fraction of the rows that have each index.</summary>
+    private static double[] SharesOf(
         FeatureColumn.Category column,
         int rows,
         CategoryTransform transform
@@ -45,7 +74,7 @@ internal static class NeutralValues
         var shares = new double[transform.Values.Count + 1];
         for (var row = 0; row < rows; row++)
             shares[column.Index[row][0]] += 1.0 / rows;
-        return shares[0] > 0 ? null : shares;
+        return shares;
     }
 
     /// <summary>The arrays that hold weights for a value: where the first place's begin, the way to the next weight of the same place, and the way to the next place.</summary>
@@ -77,7 +106,8 @@ internal static class NeutralValues
         int first,
         int step,
         int next,
-        double[] shares
+        double[] shares,
+        int[] untrained
     )
     {
         var parameter = parameters.All.Single(array => array.Spec.Name == name);
@@ -86,10 +116,12 @@ internal static class NeutralValues
         var count = step == 1 ? next : values.Length / step;
         for (var i = 0; i < count; i++)
         {
+            var unknown = first + (i * step);
             var mean = 0.0;
             for (var place = 1; place < shares.Length; place++)
-                mean += shares[place] * values[first + (i * step) + (place * next)];
-            values[first + (i * step)] = (float)mean;
+                mean += shares[place] * values[unknown + (place * next)];
+            foreach (var place in untrained)
+                values[unknown + (place * next)] = place == 0 ? (float)mean : values[unknown];
         }
         parameter.Set(values);
     }

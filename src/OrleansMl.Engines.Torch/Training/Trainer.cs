@@ -172,7 +172,7 @@ internal sealed class Trainer : TrainingAttempt
         if (_earlyStopping?.BestWeights is { } best)
             Network.Parameters.Set(best);
         _recorder?.Probe(_step);
-        NeutralValues.Set(Network, Tables.Train, _part.Of == 1);
+        NeutralValues.Set(Network, Tables.Train, _part.Of == 1, _continuation?.Weights);
         return true;
     }
 

@@ -82,6 +82,24 @@ public sealed class ColumnMeaningTests : IDisposable
         Assert.InRange(prices[3], middle - 1.5f, middle + 1.5f);
     }
 
+    [Theory]
+    [InlineData("plus")]
+    [InlineData(null)]
+    public void A_category_of_unlabeled_rows_only_is_scored_as_an_unknown_one(string? third)
+    {
+        string?[] plans = ["pro", "plus", third, "trial"];
+        double[] targets = [10, 20, 30, double.NaN];
+        var data = new MemoryDataset(120)
+            .Text("plan", row => plans[row % 4])
+            .Number("price", row => targets[row % 4]);
+
+        var outcome = Train(data, "plan: category", "price: number", "trainer: { epochs: 3 }");
+
+        var prices = Ask(outcome, Texts("plan", "gold", "trial", "pro"));
+        Assert.Equal(prices[0], prices[1], 1e-4f);
+        Assert.NotEqual(prices[0], prices[2]);
+    }
+
     [Fact]
     public void A_date_tells_its_month_weekday_and_hour()
     {
