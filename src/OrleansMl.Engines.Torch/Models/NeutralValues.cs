@@ -40,7 +40,7 @@ internal static class NeutralValues
                         inherited is not null
                         && inherited.Inputs.Contains(input.Name)
                         && inherited.Parameters.ContainsKey(name);
-                    var untrained = Untrained(shares, transform, isWhole, isInherited);
+                    var untrained = Untrained(shares, transform, isWhole && !isInherited);
                     if (untrained.Length > 0)
                         Set(network.Parameters, name, first, step, next, shares, untrained);
                 }
@@ -50,18 +50,13 @@ internal static class NeutralValues
     }
 
     /// <summary>Returns the indices, in ascending order, that cannot have been trained.</summary>
-    private static int[] Untrained(
-        double[] shares,
-        CategoryTransform transform,
-        bool isWhole,
-        bool isInherited
-    )
+    private static int[] Untrained(double[] shares, CategoryTransform transform, bool sawOnlyThese)
     {
-        if (isWhole && !isInherited)
+        if (sawOnlyThese)
             return [.. Enumerable.Range(0, shares.Length).Where(index => shares[index] == 0)];
 
-        var hasNoUnknown = isWhole || transform is { Complete: true, AllowsMissing: false };
-        return hasNoUnknown && shares[0] == 0 ? [0] : [];
+        // Other slots or the start version may have trained index 0 on missing or rare values.
+        return transform is { Complete: true, AllowsMissing: false } && shares[0] == 0 ? [0] : [];
     }
 
     /// <summary>Returns the fraction of the rows that have each index.</summary>

@@ -7,6 +7,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
+using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Engines.Torch.Tests.Solving;
 
@@ -98,6 +99,41 @@ public sealed class ColumnMeaningTests : IDisposable
         var prices = Ask(outcome, Texts("plan", "gold", "trial", "pro"));
         Assert.Equal(prices[0], prices[1], 1e-4f);
         Assert.NotEqual(prices[0], prices[2]);
+    }
+
+    [Fact]
+    public void A_warm_start_without_missing_categories_keeps_their_learned_embedding()
+    {
+        const string Config = """
+            model: m
+            dataset: memory
+            input_features: [{ name: plan, type: category, encoder: { type: embedding, dimension: 2 } }]
+            output_features: [{ name: price, type: number }]
+            trainer: { epochs: 2, optimizer: { type: adam, weight_decay: 0 } }
+            """;
+        var earlier = Rows("pro", "plus", null);
+        var first = _bench.Train(earlier, Config, _observer);
+
+        var second = _bench.Train(
+            Rows("pro", "plus", "plus"),
+            Config + "\nstart_from: before@1",
+            _observer,
+            start: TrainingBench.StartOf(first, earlier)
+        );
+
+        Assert.Equal(MissingEmbedding(first), MissingEmbedding(second));
+
+        static MemoryDataset Rows(params string?[] plans) =>
+            new MemoryDataset(120)
+                .Text("plan", row => plans[row % 3])
+                .Number("price", row => row % 3 * 10);
+
+        static float[] MissingEmbedding(TrainingOutcome outcome) =>
+            SafetensorsFile
+                .Read(outcome.WeightsPath)
+                .Get("inputs.plan.0.weight")
+                .AsSingles()
+                .ToArray()[..2];
     }
 
     [Fact]
