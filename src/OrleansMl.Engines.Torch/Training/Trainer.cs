@@ -200,14 +200,7 @@ internal sealed class Trainer : TrainingAttempt
     }
 
     /// <inheritdoc/>
-    public override IReadOnlyList<string> Notes =>
-        _workers is { Count: var wanted } && _part.Of < wanted
-            ?
-            [
-                $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started.",
-                .. base.Notes,
-            ]
-            : base.Notes;
+    public override IReadOnlyList<string> Notes => [.. WorkerNotes(), .. base.Notes];
 
     /// <inheritdoc/>
     public override void Write(ModelFiles files) =>
@@ -231,6 +224,14 @@ internal sealed class Trainer : TrainingAttempt
         _batches.Dispose();
         _optimizer.Dispose();
         base.Dispose();
+    }
+
+    private IEnumerable<string> WorkerNotes()
+    {
+        if (_workers is { Count: var wanted } && _part.Of < wanted)
+            yield return $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started.";
+        if (_part.Of > 1)
+            yield return $"The training rows were divided among {_part.Of} workers. The training scores and the baseline's predictions are based on the first worker's {Tables.Train.Rows:N0} rows only. Validation and test rows were not divided.";
     }
 
     private void TakeStep()

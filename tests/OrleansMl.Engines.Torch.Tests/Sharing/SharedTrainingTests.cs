@@ -33,6 +33,7 @@ public sealed class SharedTrainingTests : IDisposable
         );
         // A third of the rows, all of the test.
         Assert.Equal([160L, 60L, 60L], first.Evaluations.Select(e => e.Examples));
+        Assert.Contains(first.Notes, note => note.Contains("the first worker's 160 rows only"));
     }
 
     [Fact]
