@@ -20,6 +20,9 @@ internal sealed record FitCheckpoint
     /// <summary>How long each model learnt, part after part.</summary>
     public IReadOnlyList<double> Lengths { get; init; } = [];
 
+    /// <summary>For each entry of <see cref="Lengths"/>, the boosting rounds by output. Checkpoints of release 0.2.0 have none.</summary>
+    public IReadOnlyList<IReadOnlyList<int>> Rounds { get; init; } = [];
+
     /// <summary>Whether the last trees are still being learnt.</summary>
     public bool IsUnderWay { get; init; }
 

@@ -35,7 +35,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private readonly OutOfFoldPredictions? _held;
     private readonly int _tried;
     private readonly WarmStartTrees? _start;
-    private readonly List<double> _lengths = [];
+    private readonly FoldLengths _lengths;
     private readonly List<IReadOnlyDictionary<string, double>> _foldScores = [];
     private readonly List<IFittedModel> _models = [];
     private readonly List<string> _warnings = [];
@@ -68,6 +68,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     {
         (_job, _plan, _observer, _time, _cache) = (job, plan, observer, time, cache);
         _members = plan.Members.Count > 0 ? plan.Members : [new MemberPlan(1, plan)];
+        _lengths = new FoldLengths(_members.Count);
         _tables = [.. _members.Select(member => load(member.Plan))];
         _learner = new NetworkTrainer(
             job,
@@ -128,10 +129,16 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
 
-    /// <summary>How long it learnt on average where rows told when it was enough; 0: they didn't.</summary>
+    /// <summary>
+    /// The mean number of trees or epochs that early stopping chose on the folds. It is 0 without early stopping, and for trees with several
+    /// outputs, because no single number suits them all.
+    /// </summary>
     public double Length =>
-        _members is [{ Plan: var plan }] && _lengths.Count > 0 && StopsEarly(plan)
-            ? _lengths.Average()
+        _members is [{ Plan: var plan }]
+        && _lengths.Lengths.Count > 0
+        && StopsEarly(plan)
+        && (plan.Model.Trees is null || plan.Model.Heads.Count == 1)
+            ? _lengths.Lengths.Average()
             : 0;
 
     /// <summary>Whether it is nothing but trees, which go on in the middle.</summary>
@@ -247,7 +254,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     {
         foreach (var result in results)
         {
-            _lengths.Add(result.Length);
+            _lengths.Add(result.Length, result.Rounds);
             _done++;
             _clock.Count(result.TrainingRows);
         }
@@ -280,32 +287,7 @@ internal sealed class FittedTraining : ITrainingAttempt
     private TrainingPlan LengthsFixed(int member)
     {
         var plan = _members[member].Plan;
-        if (_folds is null || !StopsEarly(plan))
-            return plan;
-        var length = (int)
-            Math.Round(_lengths.Where((_, place) => place % _members.Count == member).Average());
-        return plan.Model.Trees is { EarlyStoppingRounds: not null } trees
-                ? plan with
-                {
-                    Model = plan.Model with
-                    {
-                        Trees = trees with
-                        {
-                            EarlyStoppingRounds = null,
-                            NumIterations = Math.Max(1, length),
-                        },
-                    },
-                }
-            : plan.Trainer.EarlyStopping is not null
-                ? plan with
-                {
-                    Trainer = plan.Trainer with
-                    {
-                        EarlyStopping = null,
-                        Epochs = Math.Max(1, length),
-                    },
-                }
-            : plan;
+        return _folds is null || !StopsEarly(plan) ? plan : _lengths.ApplyTo(plan, member);
     }
 
     /// <summary>Learns trees, with checkpoints between them.</summary>
@@ -453,7 +435,8 @@ internal sealed class FittedTraining : ITrainingAttempt
         {
             Fingerprint = _fingerprint,
             Folds = _foldsDone,
-            Lengths = _lengths,
+            Lengths = _lengths.Lengths,
+            Rounds = _lengths.Rounds,
             IsUnderWay = trees.IsUnderWay,
             Best = trees.Best,
             BestIterations = trees.BestIterations,
@@ -467,7 +450,7 @@ internal sealed class FittedTraining : ITrainingAttempt
         var (checkpoint, file) = FitCheckpoint.Read(path, _fingerprint);
         _foldsDone = checkpoint.Folds;
         _done = checkpoint.Folds * _members.Count;
-        _lengths.AddRange(checkpoint.Lengths);
+        _lengths.Restore(checkpoint);
         _held?.Restore(file);
         for (var fold = 0; fold < _foldsDone; fold++)
             _foldScores.Add(_held!.ScoresOf(fold));

@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Fitting.Trees;
 using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Fitting;
@@ -87,7 +88,8 @@ internal sealed class MemberFits : IDisposable
                     cache.Within($"fold {fold}")
                 );
                 var predictions = model.Answer(heldOut, 0, heldOut.Rows);
-                return new FoldResult(model.Length, training.Rows, predictions);
+                IReadOnlyList<int> rounds = model is FittedTrees trees ? trees.Rounds : [];
+                return new FoldResult(model.Length, rounds, training.Rows, predictions);
             },
             ownMember: -1
         );
@@ -134,10 +136,12 @@ internal sealed class MemberFits : IDisposable
 
     /// <summary>One member's result on one fold.</summary>
     /// <param name="Length">See <see cref="IFittedModel.Length"/>.</param>
+    /// <param name="Rounds">The boosting rounds of each output; empty for other models.</param>
     /// <param name="TrainingRows">The number of rows that it trained on.</param>
     /// <param name="Predictions">Its predictions for the held-out rows.</param>
     internal sealed record FoldResult(
         double Length,
+        IReadOnlyList<int> Rounds,
         int TrainingRows,
         IReadOnlyList<HeadPrediction> Predictions
     );

@@ -28,6 +28,9 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
     /// <summary>How all rows judge it; null: those that are set aside do.</summary>
     public CrossValidationConfig? CrossValidation { get; init; }
 
+    /// <summary>The boosting rounds of each output, as cross-validation chose them; null: all outputs use <c>num_iterations</c>.</summary>
+    public IReadOnlyList<int>? RoundsByOutput { get; init; }
+
     /// <summary>What it goes on from, and how; null: it begins with nothing.</summary>
     public Continuation? Continuation { get; init; }
 

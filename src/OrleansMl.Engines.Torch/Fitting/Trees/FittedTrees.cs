@@ -22,6 +22,9 @@ internal sealed class FittedTrees(
 
     public double Length => iterations.Average();
 
+    /// <summary>The number of boosting rounds of each output.</summary>
+    public IReadOnlyList<int> Rounds => iterations;
+
     public TrainedModelParameters Trained =>
         new(plan, [])
         {

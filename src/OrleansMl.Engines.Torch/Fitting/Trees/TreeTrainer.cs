@@ -22,7 +22,6 @@ internal sealed class TreeTrainer(
     /// <summary>What LightGBM holds per bin of a column, at most: a boundary or a category.</summary>
     private const int BytesPerBin = 48;
 
-    private readonly int _most = plan.Model.Trees!.NumIterations;
     private readonly HeadPrediction?[] _learnt = new HeadPrediction?[plan.Model.Heads.Count];
     private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
 
@@ -143,7 +142,8 @@ internal sealed class TreeTrainer(
             (state.Best, state.BestIterations) = (judged?.Invoke(0), first);
         var stop = judge is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
         var count = first;
-        while (count < _most + BegunOf(index) && !(count - state.BestIterations >= stop))
+        var most = plan.RoundsByOutput?[index] ?? plan.Model.Trees!.NumIterations;
+        while (count < most + BegunOf(index) && !(count - state.BestIterations >= stop))
         {
             if (TreeParameters.Drawn(plan.Model.Trees!, plan.Trainer.Seed, count) is { } drawn)
                 booster.Change(drawn);
