@@ -38,6 +38,7 @@ internal static class ModelUpgradeGate
         [
             .. config.Promotion?.When ?? [],
             config.Trainer.EarlyStopping?.Metric ?? "",
+            .. config.Members.Select(member => member.Trainer.EarlyStopping?.Metric ?? ""),
         ];
         return MetricNames
             .ForQuantiles(config, MetricNames.Pinball)
