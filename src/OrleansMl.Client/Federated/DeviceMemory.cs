@@ -7,7 +7,7 @@ namespace OrleansMl.Client.Federated;
 /// </summary>
 internal sealed class DeviceMemory(IDeviceStore store)
 {
-    /// <summary>SCAFFOLD's control variate of the device, cᵢ.</summary>
+    /// <summary>The device's SCAFFOLD control variate, cᵢ.</summary>
     public const string Control = "control";
 
     /// <summary>The accumulated residual of top-k sparsification.</summary>
@@ -16,7 +16,7 @@ internal sealed class DeviceMemory(IDeviceStore store)
     /// <summary>The weights that stay on the device.</summary>
     public const string Personal = "personal";
 
-    /// <summary>The weights' file of the last round.</summary>
+    /// <summary>The weights file from the previous round.</summary>
     public const string Base = "base";
 
     /// <summary>Overwrites values with the stored array, unless it is missing or has a different length.</summary>

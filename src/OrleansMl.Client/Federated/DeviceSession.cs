@@ -180,7 +180,7 @@ public sealed class DeviceSession
     /// <param name="training">Trains on the device's examples.</param>
     /// <param name="onRound">Receives the outcome of each check-in.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    /// <exception cref="OrleansMlException">The cluster rejects the device. An unreachable cluster is retried later.</exception>
+    /// <exception cref="OrleansMlException">The cluster rejects the device. If the cluster is unreachable, the method retries instead of throwing.</exception>
     public async Task RunAsync(
         LocalTraining training,
         Action<RoundOutcome>? onRound = null,

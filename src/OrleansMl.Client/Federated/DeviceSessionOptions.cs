@@ -31,7 +31,7 @@ public sealed record DeviceSessionOptions
     public string? Attestation { get; init; }
 
     /// <summary>
-    /// How long one request waits for work (long polling), 0 to 60 s. A connected session learns of a round immediately. Default 0: the
+    /// How long one request waits for work (long polling), 0 to 60 s. While a request waits, the device gets a task as soon as a round opens. Default 0: the
     /// device checks in again at the time the server specifies, which suits phones.
     /// </summary>
     [JsonIgnore]
@@ -42,7 +42,7 @@ public sealed record DeviceSessionOptions
     }
 
     /// <summary>
-    /// How long one request waits for work (long polling), 0 to 60 s. A connected session learns of a round immediately. Default 0: the
+    /// How long one request waits for work (long polling), 0 to 60 s. While a request waits, the device gets a task as soon as a round opens. Default 0: the
     /// device checks in again at the time the server specifies, which suits phones.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -50,8 +50,8 @@ public sealed record DeviceSessionOptions
 
     /// <summary>
     /// Returns the device's certified key, given the device number from its registration. Required by jobs whose secure aggregation does
-    /// not trust the server to follow the protocol (<c>secure.mode: active</c>). The certifying authority must not be that server. The
-    /// app keeps ownership of the returned identity. Default: none, and the device takes no such work.
+    /// not trust the server to follow the protocol (<c>secure.mode: active</c>). The key must be certified by an authority other than the server. The
+    /// app keeps ownership of the returned identity. Default: null, so the device does not join jobs in active mode.
     /// </summary>
     public Func<long, IDeviceIdentity>? Identity { get; init; }
 }

@@ -25,9 +25,9 @@ public sealed class FederatedClient : IFederatedClient
         );
 
     /// <summary>Starts a job. Submitting the same document again returns the same job.</summary>
-    /// <param name="document">YAML or JSON: examples/federated-fashion.yaml is one.</param>
+    /// <param name="document">The job's definition as YAML or JSON. For an example, see examples/federated-fashion.yaml.</param>
     /// <param name="cancellationToken">Cancels the wait; the job may have begun.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>conflict</c> where another job has the name; or no response.</exception>
+    /// <exception cref="OrleansMlException">The definition is invalid (<c>invalid_config</c>, with the error locations), another job has the same name (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> SubmitAsync(
         string document,
         CancellationToken cancellationToken = default
@@ -47,7 +47,7 @@ public sealed class FederatedClient : IFederatedClient
     ) => _transport.At(Root).ListAsync<FederatedJobSummary>(limit, cancellationToken);
 
     /// <summary>Gets a job.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> GetAsync(
         string job,
         CancellationToken cancellationToken = default
@@ -57,7 +57,7 @@ public sealed class FederatedClient : IFederatedClient
     /// <param name="job">The job.</param>
     /// <param name="seen">The revision that the caller has seen.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> WaitAsync(
         string job,
         long seen,
@@ -76,7 +76,7 @@ public sealed class FederatedClient : IFederatedClient
     /// <param name="from">The first round to return, starting at 1.</param>
     /// <param name="limit">The maximum number of rounds, 1 to 1,000.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<IReadOnlyList<RoundRecord>> GetRoundsAsync(
         string job,
         int from = 1,
@@ -89,21 +89,21 @@ public sealed class FederatedClient : IFederatedClient
             .GetAsync<IReadOnlyList<RoundRecord>>(cancellationToken);
 
     /// <summary>Pauses a job: the open round finishes, and no new round starts.</summary>
-    /// <exception cref="OrleansMlException">No such job, or it is over; or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist or has ended, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> PauseAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => CommandAsync(job, "pause", cancellationToken);
 
     /// <summary>Resumes a paused, failed or cancelled job from its last weights. Idempotent.</summary>
-    /// <exception cref="OrleansMlException">No such job, or it succeeded; or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist or has already succeeded, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> ResumeAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => CommandAsync(job, "resume", cancellationToken);
 
     /// <summary>Cancels a job and discards its open round; its last weights become a model version. Has no effect on a finished job.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> CancelAsync(
         string job,
         CancellationToken cancellationToken = default

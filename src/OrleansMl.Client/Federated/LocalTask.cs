@@ -33,8 +33,8 @@ public sealed class LocalTask
     }
 
     /// <summary>
-    /// The initial weights, in the order of <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to the gradient, with μ
-    /// from the plan's work.
+    /// The initial weights, in the order of <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to the gradient, where μ
+    /// is <c>Plan.Work.Proximal</c>.
     /// </summary>
     public required ReadOnlyMemory<float> Base
     {
@@ -47,7 +47,7 @@ public sealed class LocalTask
     /// </summary>
     public ReadOnlyMemory<float> Correction { get; init; }
 
-    /// <summary>The maximum time left in the round at check-in, by the server's clock.</summary>
+    /// <summary>The time from the check-in to the round's deadline, as measured by the server. The round may end earlier.</summary>
     public required TimeSpan Remaining { get; init; }
 
     /// <summary>The job's models as received; do not modify them. If there are several, call <see cref="Choose(int)"/> before training.</summary>

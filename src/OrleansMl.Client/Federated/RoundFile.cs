@@ -6,7 +6,7 @@ namespace OrleansMl.Client.Federated;
 /// <summary>Reads a round's weights file.</summary>
 internal static class RoundFile
 {
-    /// <summary>The shared tensors, and behind them those of the file that stay on the device (FedPer: Arivazhagan et al. 2019, arXiv 1912.00818).</summary>
+    /// <summary>Returns the layout of the shared tensors, followed by the file's personal tensors, which stay on the device (FedPer: Arivazhagan et al. 2019, arXiv 1912.00818).</summary>
     public static UpdateLayout AddPersonal(UpdateLayout shared, SafetensorsFile file)
     {
         var known = shared.Tensors.Select(static tensor => tensor.Name).ToHashSet();
@@ -26,8 +26,8 @@ internal static class RoundFile
         ]);
     }
 
-    /// <summary>A set of the file's tensors, flat.</summary>
-    /// <exception cref="InvalidDataException">One is missing, or has another size.</exception>
+    /// <summary>Reads the layout's tensors from the file into one flat array.</summary>
+    /// <exception cref="InvalidDataException">A tensor is missing or has the wrong size.</exception>
     public static float[] Read(SafetensorsFile file, UpdateLayout layout, string prefix = "")
     {
         var values = new float[layout.Elements];

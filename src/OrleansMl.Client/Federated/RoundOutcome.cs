@@ -19,8 +19,8 @@ public sealed record RoundOutcome
     public int? Round { get; init; }
 
     /// <summary>
-    /// In a job with several models, the one that best fits the device's examples. It is registered with the name suffix <c>-cluster-</c>
-    /// and this number. Null: there is one model, or the update does not count.
+    /// In a job with several models, the index of the model that best fits the device's examples. Model N is registered as
+    /// <c>NAME-cluster-N</c>. Null if the job has only one model, or if the update was not accepted.
     /// </summary>
     public int? Model { get; init; }
 

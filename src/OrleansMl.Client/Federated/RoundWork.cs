@@ -168,7 +168,7 @@ internal sealed class RoundWork(
                 )),
         ];
 
-    /// <summary>cᵢ⁺ = cᵢ − c + (x − y) / (K·η) (Karimireddy et al. 2020, option II). Gives cᵢ⁺ − cᵢ.</summary>
+    /// <summary>cᵢ⁺ = cᵢ − c + (x − y) / (K·η) (Karimireddy et al. 2020, option II). Returns the change of the device's control variate, cᵢ⁺ − cᵢ.</summary>
     private float[] ChangeControl(float[] delta, int steps)
     {
         if (steps < 1)

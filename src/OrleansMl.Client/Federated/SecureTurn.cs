@@ -5,8 +5,8 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// Runs the steps of secure aggregation on a device. Its secrets live only as long as this object: an app that closes drops out of
-/// the round, and cannot be made to repeat its earlier messages.
+/// Runs the steps of secure aggregation on a device. The round's secrets are kept only in memory. If the app closes, the device
+/// drops out of the round, and the server cannot make it repeat a step with the same secrets.
 /// </summary>
 internal sealed class SecureTurn(
     DeviceConnection connection,

@@ -8,11 +8,11 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.ClusterModel")]
 public sealed record ClusterModel
 {
-    /// <summary>The model file; null when no version is due.</summary>
+    /// <summary>The model file; null if this round does not register a model version.</summary>
     [Id(0)]
     public ArtifactId? Onnx { get; init; }
 
-    /// <summary>The model's weights; null when no version is due.</summary>
+    /// <summary>The model's weights; null if this round does not register a model version.</summary>
     [Id(1)]
     public ArtifactId? Weights { get; init; }
 

@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.CohortSpec")]
 public sealed record CohortSpec
 {
-    /// <summary>The allowed values of each label. A device must match one value of every label; empty allows all devices.</summary>
+    /// <summary>The allowed values of each label. A device must have one of the allowed values for every listed label. If no labels are listed, all devices are eligible.</summary>
     [Id(0)]
     [Key(
         "The allowed values for each device label. To be eligible, a device must have one of the allowed values for every listed label.",
@@ -40,7 +40,7 @@ public sealed record CohortSpec
     [Range(0, 1, Above = true)]
     public double Rate { get; init; }
 
-    /// <summary>The number of devices admitted per target update, 1 or more.</summary>
+    /// <summary>The over-provisioning factor, 1 or more: the number of devices admitted, divided by the target number of updates.</summary>
     [Id(4)]
     [Key(
         "The over-provisioning factor: the number of devices admitted, divided by the target number of updates.",

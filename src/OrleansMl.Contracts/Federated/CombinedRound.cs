@@ -20,7 +20,7 @@ public sealed record CombinedRound
     [Id(2)]
     public ArtifactId? ServerState { get; init; }
 
-    /// <summary>The model file with these weights; null when no version is due.</summary>
+    /// <summary>The ONNX file with the new weights; null if this round does not register a model version.</summary>
     [Id(3)]
     public ArtifactId? Onnx { get; init; }
 
@@ -45,13 +45,13 @@ public sealed record CombinedRound
     [Id(8)]
     public PrivacySpent? Privacy { get; init; }
 
-    /// <summary>The model weights alone when <see cref="Base"/> holds additional tensors, as with SCAFFOLD; null if both are the same or no version is due.</summary>
+    /// <summary>The model's weights without the extra tensors in <see cref="Base"/>, such as SCAFFOLD's control variate. Null if there are no extra tensors, or if this round does not register a model version.</summary>
     [Id(9)]
     public ArtifactId? Weights { get; init; }
 
     /// <summary>
-    /// The models of a multi-model job, when a version is due or they were evaluated. <see cref="Onnx"/> and <see cref="Weights"/> belong
-    /// to the first model, <see cref="Evaluations"/> to the best one.
+    /// The models of a multi-model job. Empty unless this round registers or evaluates them. In a multi-model job, <see cref="Onnx"/> and
+    /// <see cref="Weights"/> describe the first model, and <see cref="Evaluations"/> describes the model with the lowest loss.
     /// </summary>
     [Id(10)]
     public IReadOnlyList<ClusterModel> Clusters { get; init; } = [];

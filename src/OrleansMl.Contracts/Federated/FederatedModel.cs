@@ -19,7 +19,7 @@ public sealed record FederatedModel
     [Id(2)]
     public required string RegisterAs { get; init; }
 
-    /// <summary>The number of rounds between registered versions; 0 registers only the last round, which is always registered.</summary>
+    /// <summary>The number of rounds between registered model versions. A version is always registered after the last round. With 0, only that final version is registered.</summary>
     [Id(3)]
     public int RegisterEvery { get; init; }
 

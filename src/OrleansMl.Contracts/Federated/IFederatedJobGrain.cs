@@ -21,13 +21,13 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Waits up to about 15 seconds for a revision other than the one seen and returns the job; null if it does not exist.</summary>
+    /// <summary>Waits until the job's revision differs from the given one, or for about 15 seconds. Returns the job, or null if it does not exist.</summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Wait")]
     Task<FederatedJobSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken);
 
-    /// <summary>Returns finished rounds in order, starting at a round number; at most <paramref name="limit"/>, 1 to 1,000.</summary>
+    /// <summary>Returns finished rounds in order, starting at the given round number. <paramref name="limit"/> (1 to 1,000) is the maximum number of rounds to return.</summary>
     [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("GetHistory")]
     Task<IReadOnlyList<RoundRecord>> GetHistoryAsync(

@@ -31,7 +31,7 @@ public sealed record LocalWork
     [Range(0, 1_000, Above = true)]
     public double LearningRate { get; init; } = 0.1;
 
-    /// <summary>The learning rate of round r, from 1, is multiplied by this to the power r − 1.</summary>
+    /// <summary>The factor by which the learning rate is multiplied after each round.</summary>
     [Id(4)]
     [Key("The factor by which the learning rate is multiplied after each round.")]
     [Range(0, 1, Above = true)]

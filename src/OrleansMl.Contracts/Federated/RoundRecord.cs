@@ -43,7 +43,7 @@ public sealed record RoundRecord
     [Id(8)]
     public CombinedRound? Result { get; init; }
 
-    /// <summary>The version registered from the round's weights; null if none was due.</summary>
+    /// <summary>The version registered from the round's weights; null if the round did not register a version.</summary>
     [Id(9)]
     public ModelVersionId? Version { get; init; }
 
@@ -52,8 +52,8 @@ public sealed record RoundRecord
     public string? Error { get; init; }
 
     /// <summary>
-    /// The number of devices that reached each of the <see cref="RoundSteps"/>, as reported by gateways. Reaching a step also counts for
-    /// all earlier steps. Empty for rounds of older releases.
+    /// The number of devices that reached each of the <see cref="RoundSteps"/>, as reported by gateways. A device that reached a step is also counted
+    /// in all earlier steps. Empty for rounds of older releases.
     /// </summary>
     [Id(11)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();

@@ -24,7 +24,7 @@ public static class RoundSteps
     /// <summary>Secure aggregation in active mode: the device signed the set of devices whose updates were received.</summary>
     public const string Consistency = "consistency";
 
-    /// <summary>Secure aggregation: the device helped to remove the masks. The step ends as soon as enough devices have done so.</summary>
+    /// <summary>Secure aggregation: the device helped to remove the masks. The step ends as soon as enough devices have responded.</summary>
     public const string Unmask = "unmask";
 
     /// <summary>All steps in order. A round has only the steps that its job requires.</summary>

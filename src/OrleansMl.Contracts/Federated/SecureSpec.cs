@@ -13,7 +13,7 @@ public sealed record SecureSpec
     [Key("The threat model: a server that follows the protocol, or a malicious one.")]
     public SecureMode Mode { get; init; }
 
-    /// <summary>The fraction of the starting devices whose updates must arrive, above 0.5 and at most 1. With fewer, the round fails and nothing is revealed.</summary>
+    /// <summary>Of the devices that start a round, the fraction that must send an update (above 0.5, at most 1). If fewer devices send one, the round fails and no update is revealed.</summary>
     [Id(1)]
     [Key(
         "Of the devices that start a round, the minimum fraction that must deliver an update. If fewer deliver one, the round fails and no update is revealed."
@@ -33,7 +33,7 @@ public sealed record SecureSpec
     [Range(4, 1 << 24)]
     public int Levels { get; init; } = 65_536;
 
-    /// <summary>The largest absolute value; larger ones are clipped to it.</summary>
+    /// <summary>The clipping limit for the absolute value of each element of an update.</summary>
     [Id(4)]
     [Key("The clipping limit for the absolute value of each element of an update.")]
     [Range(0, 1_000_000, Above = true)]

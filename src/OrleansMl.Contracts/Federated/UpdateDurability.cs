@@ -1,14 +1,14 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>When an accepted update is durable.</summary>
+/// <summary>When an accepted update is written to the database.</summary>
 public enum UpdateDurability
 {
-    /// <summary>Before the response to the device, in one transaction with other updates that arrived in the meantime.</summary>
+    /// <summary>The update is written before the device gets a response. Updates that arrive close together share one transaction.</summary>
     Group = 0,
 
-    /// <summary>Before the response to the device, in a separate transaction.</summary>
+    /// <summary>Each update is written in its own transaction, before the device gets a response.</summary>
     Each = 1,
 
-    /// <summary>At the end of the round. A silo that fails loses the updates that it accepted in the open round.</summary>
+    /// <summary>Updates are kept in memory until the round ends. A silo that fails loses the updates that it accepted in the open round.</summary>
     Memory = 2,
 }

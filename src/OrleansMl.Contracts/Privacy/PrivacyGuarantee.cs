@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Privacy;
 
-/// <summary>The (ε, δ)-differential privacy of a model's weights: adding or removing one training row changes them little.</summary>
+/// <summary>The (ε, δ)-differential privacy guarantee of a model, which limits how much any single training row can influence the weights.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacyGuarantee")]
 public sealed record PrivacyGuarantee
@@ -29,7 +29,7 @@ public sealed record PrivacyGuarantee
     [Id(5)]
     public required double ClipNorm { get; init; }
 
-    /// <summary>What the run also used or published without noise, one phrase each.</summary>
+    /// <summary>Short descriptions of the data and results that the guarantee does not cover, because the run used or published them without noise.</summary>
     [Id(6)]
     public IReadOnlyList<string> NotCovered { get; init; } = [];
 }

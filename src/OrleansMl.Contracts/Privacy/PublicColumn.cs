@@ -38,7 +38,7 @@ public sealed record PublicColumn
     [Id(4)]
     [Key(
         "The categories, classes or tags.",
-        Unset = "for a column of integers, all from min to max"
+        Unset = "for an integer column, every integer from min to max"
     )]
     [Count(1, MaxValues)]
     [Text("a value", 1_000)]
@@ -48,16 +48,16 @@ public sealed record PublicColumn
         init;
     }
 
-    /// <summary>The earliest usual date, such as <c>2020-01-01</c>.</summary>
+    /// <summary>The start of the column's typical date range, such as <c>2020-01-01</c>.</summary>
     [Id(5)]
-    [Key("The earliest usual date of a date column.", Unset = "none")]
+    [Key("The start of a date column's typical range.", Unset = "none")]
     [Text("a date such as 2020-01-01", 40)]
     public string? From { get; init; }
 
-    /// <summary>The latest usual date.</summary>
+    /// <summary>The end of the column's typical date range.</summary>
     [Id(6)]
     [Key(
-        "The latest usual date. Include a time of day if the model should use the hour.",
+        "The end of a date column's typical range. Include a time of day if the model should use the hour.",
         Unset = "none"
     )]
     [Text("a date such as 2030-01-01", 40)]

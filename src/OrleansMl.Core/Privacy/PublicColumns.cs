@@ -23,7 +23,7 @@ public static class PublicColumns
     )
     {
         if (declared is null or { Min: null, From: null, Values.Count: 0 })
-            return "expected min and max, from and to, or values.";
+            return "expected a numeric range ('min' and 'max'), a date range ('from' and 'to'), or a list ('values').";
         if ((declared.Min ?? declared.Max) is not null && !(declared.Min < declared.Max))
             return $"expected a min that is less than max, got min {declared.Min} and max {declared.Max}.";
         if (declared.Min is null && (declared.Mean ?? declared.Std) is not null)
@@ -31,11 +31,11 @@ public static class PublicColumns
         if (declared.Min < -1e18 || declared.Max > 1e18 || declared.Std is <= 0 or > 1e18)
             return "expected a range within ±1e18, and a std above 0 and at most 1e18.";
         if (declared.Mean < declared.Min || declared.Mean > declared.Max)
-            return $"expected a mean from min to max, got {declared.Mean}.";
+            return $"expected a mean between min and max, got {declared.Mean}.";
         if ((declared.From ?? declared.To) is not null && GetDates(declared) is null)
-            return $"expected two dates such as 2020-01-01 with from before to, got '{declared.From}' and '{declared.To}'.";
+            return $"expected 'from' and 'to' to be dates such as 2020-01-01, with 'from' earlier than 'to', got '{declared.From}' and '{declared.To}'.";
         if (declared.Values.Any(value => value is not { Length: > 0 and <= 1_000 }))
-            return "expected values of 1 to 1,000 characters.";
+            return "each entry of 'values' must be 1 to 1,000 characters long.";
         if (declared.Values.CountBy(value => value).Any(count => count.Value > 1))
             return "a value is listed twice.";
         if (schema is null)
@@ -87,17 +87,17 @@ public static class PublicColumns
         {
             ColumnKind.Boolean => "a boolean column needs no declaration; remove it.",
             ColumnKind.Date when declared is not { Min: null, Values.Count: 0 } =>
-                "a date column takes only from and to.",
+                "a date column accepts only the keys 'from' and 'to'.",
             not ColumnKind.Date when declared.From is not null =>
-                "from and to apply only to dates; use min and max, or values.",
-            ColumnKind.Text when declared.Min is not null => "a text column takes only values.",
+                "'from' and 'to' apply only to date columns. Use 'min' and 'max', or 'values'.",
+            ColumnKind.Text when declared.Min is not null => "a text column accepts only the key 'values'.",
             ColumnKind.Integer
                 when declared.Values.FirstOrDefault(value => !IsInteger(value)) is { } other =>
                 $"the column holds integers, but the value '{other}' is not one.",
             ColumnKind.Number
             or ColumnKind.Vector
             or ColumnKind.Image when declared.Values.Count > 0 =>
-                "values apply only to text and integers; use min and max.",
+                "'values' applies only to text and integer columns. Use 'min' and 'max'.",
             ColumnKind.Image when declared.Min < 0 || declared.Max > 1 =>
                 "pixel values are declared on a scale of 0 to 1.",
             _ => null,

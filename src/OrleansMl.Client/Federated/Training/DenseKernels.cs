@@ -6,7 +6,7 @@ using System.Runtime.InteropServices;
 namespace OrleansMl.Client.Federated.Training;
 
 /// <summary>
-/// Single-threaded products of row-major matrices, in register-sized tiles: eight accumulators take eight products for six loads.
+/// Single-threaded multiplication of row-major matrices. The work is tiled to fit the CPU's registers: six vector loads feed eight multiply-adds.
 /// Rounding depends on the CPU's vector instructions, so results may differ between machines in the last bits.
 /// </summary>
 internal static class DenseKernels
@@ -17,10 +17,10 @@ internal static class DenseKernels
     // Columns of those rows: 16 KiB with the depth above.
     private const int Width = 256;
 
-    /// <summary>Every row of one matrix with every row of another: into[e, o] = Σᵢ left[e, i] · right[o, i].</summary>
+    /// <summary>Computes the dot product of every row of one matrix with every row of another: into[e, o] = Σᵢ left[e, i] · right[o, i].</summary>
     /// <param name="left">[lefts, <paramref name="length"/>].</param>
     /// <param name="right">[rights, <paramref name="length"/>].</param>
-    /// <param name="length">Values in a row of both.</param>
+    /// <param name="length">The number of columns in each matrix.</param>
     /// <param name="into">[lefts, rights], overwritten.</param>
     public static void Multiply(
         ReadOnlySpan<float> left,
@@ -58,12 +58,12 @@ internal static class DenseKernels
         }
     }
 
-    /// <summary>Adds rows, each times a factor, to other rows: into[r, i] += Σₖ factor(r, k) · rows[k, i].</summary>
-    /// <param name="factors">The factor of r and k stands at r · <paramref name="rowStep"/> + k · <paramref name="depthStep"/>.</param>
-    /// <param name="rowStep">See there.</param>
-    /// <param name="depthStep">See there.</param>
+    /// <summary>Adds a weighted sum of the input rows to each output row: into[r, i] += Σₖ factor(r, k) · rows[k, i].</summary>
+    /// <param name="factors">factor(r, k) is stored at index r · <paramref name="rowStep"/> + k · <paramref name="depthStep"/>.</param>
+    /// <param name="rowStep">The stride of r in <paramref name="factors"/>.</param>
+    /// <param name="depthStep">The stride of k in <paramref name="factors"/>.</param>
     /// <param name="rows">[depth, <paramref name="length"/>].</param>
-    /// <param name="length">Values in a row of both.</param>
+    /// <param name="length">The number of columns in each matrix.</param>
     /// <param name="into">[rows, <paramref name="length"/>].</param>
     public static void Accumulate(
         ReadOnlySpan<float> factors,
@@ -114,7 +114,7 @@ internal static class DenseKernels
         }
     }
 
-    /// <summary>Two rows with four others.</summary>
+    /// <summary>Computes one tile: the dot products of two left rows with four right rows.</summary>
     private static void MultiplyTile(
         ref float left,
         ref float right,
@@ -161,7 +161,7 @@ internal static class DenseKernels
         }
     }
 
-    /// <summary>Two rows, four vectors of each.</summary>
+    /// <summary>Computes one tile of the output, two rows high and four SIMD vectors wide.</summary>
     private static void AccumulateTile(
         ref float factors,
         int rowStep,
@@ -213,7 +213,7 @@ internal static class DenseKernels
         b3.StoreUnsafe(ref second, 3 * size);
     }
 
-    /// <summary>What the tiles leave of a row: its last columns, or all of the last row.</summary>
+    /// <summary>Computes the part of an output row that the tiles do not cover: its last columns, or the whole row if it is the last of an odd number.</summary>
     private static void AccumulateRow(
         ref float factors,
         int depthStep,

@@ -38,7 +38,7 @@ internal sealed class DenseTrainer
         ];
     }
 
-    /// <summary>Trains as the work says.</summary>
+    /// <summary>Trains with the round's epochs or steps, batch size and learning rate.</summary>
     /// <returns>The steps taken.</returns>
     public int Train(DeviceWork work, CancellationToken cancellationToken)
     {
@@ -129,7 +129,7 @@ internal sealed class DenseTrainer
             _batch.Forward(layer, Values(_weights[layer]), Values(_biases[layer]));
     }
 
-    /// <summary>FedProx's pull towards the base, and SCAFFOLD's correction.</summary>
+    /// <summary>Applies FedProx's proximal term and SCAFFOLD's drift correction to one tensor.</summary>
     private void Pull((int Start, int Length) place, DeviceWork work)
     {
         if (work.Proximal <= 0 && _task.Correction.IsEmpty)

@@ -10,7 +10,7 @@ public sealed class ExampleSet
     /// <summary>Creates a set of classification examples.</summary>
     /// <param name="inputs">Raw values [examples, <paramref name="width"/>], in the form of the model's input, such as pixels from 0 to 255.</param>
     /// <param name="width">The number of input values per example.</param>
-    /// <param name="classes">The class of each, from 0.</param>
+    /// <param name="classes">The zero-based class index of each example.</param>
     /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
     public ExampleSet(ReadOnlyMemory<float> inputs, int width, ReadOnlyMemory<int> classes)
         : this(inputs, width, classes.Length) => _classes = classes;

@@ -32,7 +32,7 @@ internal static class ClusterRules
         if (spec.Strategy.Type is Scaffold.Type or FedNova.Type or QFedAvg.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"model.clusters updates each of the {model.Clusters} models with the example-weighted mean of its devices' updates, but {spec.Strategy.Type} does not use a weighted mean of that kind. Choose a mean-based strategy such as fedavg, or remove model.clusters."
+                $"model.clusters cannot be combined with {spec.Strategy.Type}. Each of the {model.Clusters} models is updated with the example-weighted mean of its devices' updates, but {spec.Strategy.Type} does not use example-weighted averaging. Choose a mean-based strategy such as fedavg, or remove model.clusters."
             );
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
@@ -47,7 +47,7 @@ internal static class ClusterRules
         if (screening.MinCosine > -1)
             yield return new(
                 "screening.min_cosine",
-                "cannot be combined with model.clusters, because this check compares an update to one model with the previous round's change to all models; remove one of the two settings."
+                "cannot be combined with model.clusters, because each update changes only one model, while this check compares it with the previous round's change to all models. Remove one of the two settings."
             );
         if (screening.MaxLossRatio > 0)
             yield return new(

@@ -139,7 +139,7 @@ public static class FederatedRules
             else if (section == "stop" && rule.TestsReports)
                 yield return new(
                     $"{section}.when[{i}]",
-                    $"'{rules[i]}': stop conditions cannot refer to a report, because rounds have none. Use this condition under 'promotion'."
+                    $"'{rules[i]}': stop conditions cannot refer to a model report, because reports are not created for individual rounds. Use this condition under 'promotion'."
                 );
             else if (section == "stop" && rules[i].Contains("champion.", StringComparison.Ordinal))
                 yield return new(

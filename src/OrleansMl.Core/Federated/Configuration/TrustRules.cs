@@ -35,7 +35,7 @@ internal static class TrustRules
         if (spec.Aggregation.Rule != RobustRules.Mean && spec.Strategy.Type == Scaffold.Type)
             yield return new(
                 "aggregation.rule",
-                $"{Scaffold.Type} needs the mean of its control variates: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
+                $"{Scaffold.Type} must average the devices' control variates, so it cannot use robust aggregation: expected {RobustRules.Mean}, got {spec.Aggregation.Rule}."
             );
     }
 
@@ -54,7 +54,7 @@ internal static class TrustRules
         if (spec.Update.Encoding is not (UpdateEncoding.Float32 or UpdateEncoding.RandomMask))
             yield return new(
                 "update.encoding",
-                $"secure aggregation supports only encodings that are identical on all devices: expected float32 or random_mask, got {spec.Update.Encoding}."
+                $"secure aggregation requires all devices to send the same weight indices with the same quantization scale: expected float32 or random_mask, got {spec.Update.Encoding}."
             );
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type)
             yield return new(
@@ -69,7 +69,7 @@ internal static class TrustRules
         if (spec.Privacy?.Adaptive is not null)
             yield return new(
                 "privacy.adaptive",
-                $"{Blind} and cannot count the clipped ones, as adaptive clipping requires; remove this setting or disable secure aggregation."
+                $"adaptive clipping needs to know how many updates were clipped, but {Blind} and cannot count the clipped ones. Remove this setting or disable secure aggregation."
             );
         // The steps after the first one, and one to spare for a silo that dies meanwhile.
         var least = secure.StepTime * (secure.Mode is SecureMode.Active ? 6 : 5);
@@ -142,7 +142,7 @@ internal static class TrustRules
         if (privacy.Type is PrivacyKind.Central && spec.Screening.OutlierFactor > 0)
             yield return new(
                 "screening.outlier_factor",
-                "outlier screening uses update norms that are not protected by noise; remove this setting and use privacy.clip to bound the norms."
+                "outlier screening uses the exact norms of the updates, which would break the privacy guarantee. Remove this setting, and use privacy.clip to limit the norms."
             );
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(

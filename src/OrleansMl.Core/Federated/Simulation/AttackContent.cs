@@ -39,7 +39,7 @@ internal sealed record AttackContent : IConvertibleSection
     public int Target { get; init; }
 
     [Key(
-        "Number of trailing values of an example that form the backdoor trigger.",
+        "Size of the backdoor trigger, in input values (such as pixels). The trigger overwrites the last input values of an example.",
         For = "backdoor"
     )]
     [Range(1, 1_000_000)]

@@ -40,7 +40,7 @@ public sealed record SimulationSpec
         new Dictionary<string, string>();
 
     /// <summary>The chance that a device is there when its turn comes, over 0 to 1.</summary>
-    [Key("Probability that a device is available when its turn to participate comes.")]
+    [Key("Probability that a device is online when it is due to check in.")]
     [Range(0, 1, Above = true)]
     public double Availability { get; init; } = 1;
 

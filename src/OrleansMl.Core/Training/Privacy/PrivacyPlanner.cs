@@ -200,6 +200,6 @@ internal static class PrivacyPlanner
         if (dataset.Policy is not null)
             yield return "The dataset is private, so metrics contain noise, and are omitted for a split with few rows. Rows whose target is missing or not a declared class are skipped.";
         if (guarantee.Delta * rows >= 1)
-            yield return $"Delta is at least 1 / {rows:N0} training rows, which is a weak guarantee; use a smaller privacy.delta.";
+            yield return $"The privacy guarantee is weak, because delta is too large for {rows:N0} training rows. Set privacy.delta below 1 / {rows:N0}.";
     }
 }

@@ -90,7 +90,7 @@ internal static class PrivacyRules
             if (output.Loss.ClassWeights.Weighting is not ClassWeighting.None)
                 reading.ReportKey(
                     $"{path}.loss.class_weights",
-                    "clipping each row's gradient cancels class weights; remove them, and set a threshold to favour the rare class."
+                    "class weights do not work with differential privacy, because clipping each row's gradient undoes the weighting. Remove the class weights, and set a decision threshold to favour the rare class."
                 );
         }
     }
