@@ -47,16 +47,19 @@ internal sealed class PrivacyLossSum
         FourierTransform.Inverse(product);
         // From the largest loss down: δ(ε) = Σ P(loss) · (1 − e^(ε − loss)) over the losses above ε.
         var above = lost;
-        double aboveOther = 0;
+        // Σ P(larger loss) · e^(loss − larger loss). It is kept relative to the current loss, because e^loss overflows above 709.
+        double discounted = 0;
+        var discount = Math.Exp(-step);
         var first = (long)Math.Floor(least / step);
         for (var i = first + Grid - 1; i >= first; i--)
         {
             var loss = i * step;
-            if (above - Math.Exp(loss) * aboveOther >= _delta)
-                return Math.Max(0, Math.Log((above - _delta) / aboveOther));
+            discounted *= discount;
+            if (above - discounted >= _delta)
+                return Math.Max(0, loss + Math.Log((above - _delta) / discounted));
             var probability = product[Wrap(i)].Real;
             above += probability;
-            aboveOther += probability * Math.Exp(-loss);
+            discounted += probability;
         }
         return 0;
     }

@@ -35,6 +35,11 @@ public sealed class PrivacyAccountantTests
         Assert.Equal(1, PldAccountant.Empty.Add(noise, rate, steps).Epsilon(delta) / pld, 0.01);
     }
 
+    /// <summary>The expected value is the exact ε of one Gaussian mechanism with noise 1 / √2,500.</summary>
+    [Fact]
+    public void A_very_large_privacy_loss_is_not_reported_as_zero() =>
+        Assert.Equal(1_486.7, PldAccountant.Empty.Add(1, 1, 2_500).Epsilon(1e-6), 1.0);
+
     [Theory]
     [InlineData(PrivacyAccountants.Rdp)]
     [InlineData(PrivacyAccountants.Pld)]
