@@ -9,7 +9,8 @@ namespace OrleansMl.Core.Privacy;
 /// </summary>
 public sealed class PldAccountant : IPrivacyAccountant
 {
-    private const double LeastDelta = 1e-11;
+    /// <summary>Below this δ, the rounding errors of the Fourier transform would matter.</summary>
+    internal const double LeastDelta = 1e-11;
 
     private readonly ImmutableList<(SampledGaussian Round, long Steps)> _rounds;
 

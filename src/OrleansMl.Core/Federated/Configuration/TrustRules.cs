@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Rounds.Robust;
 using OrleansMl.Core.Rounds.Strategies;
 using OrleansMl.Updates.Secure;
@@ -143,6 +144,14 @@ internal static class TrustRules
             yield return new(
                 "screening.outlier_factor",
                 "outlier screening uses the exact norms of the updates, which would break the privacy guarantee. Remove this setting, and use privacy.clip to limit the norms."
+            );
+        if (
+            privacy.Accountant == PrivacyAccountants.Pld
+            && privacy.Delta < PldAccountant.LeastDelta
+        )
+            yield return new(
+                "privacy.delta",
+                $"the pld accountant needs a delta of at least {PldAccountant.LeastDelta}, got {privacy.Delta}. Raise delta, or set 'accountant: rdp'."
             );
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(

@@ -153,6 +153,10 @@ public sealed class FederatedDocumentTests
         "privacy: {type: local, epsilon: 1, device_epsilon: 2}",
         "cohort.selection to be sample or poisson"
     )]
+    [InlineData(
+        "privacy: {type: central, epsilon: 8, noise: 1, delta: 0.000000000001, accountant: pld}",
+        "the pld accountant needs a delta of at least"
+    )]
     public void What_does_not_go_together_is_refused_with_the_reason(string keys, string expected)
     {
         Assert.False(
