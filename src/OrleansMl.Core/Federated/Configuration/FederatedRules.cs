@@ -78,7 +78,15 @@ public static class FederatedRules
         {
             problem = error.Message;
         }
-        if (problem is not null)
+        if (problem is null)
+            yield break;
+        // q-FedAvg weights updates by loss, so the number of examples has no effect on its scale.
+        if (spec.Strategy.Type == QFedAvg.Type)
+            yield return new(
+                "strategy.max_loss",
+                "qfedavg weights each update by its loss to the power q, and these weights can become too large to sum precisely. Lower strategy.max_loss or strategy.q."
+            );
+        else
             yield return new("work.max_examples", problem);
     }
 

@@ -157,6 +157,7 @@ public sealed class FederatedDocumentTests
         "privacy: {type: central, epsilon: 8, noise: 1, delta: 0.000000000001, accountant: pld}",
         "the pld accountant needs a delta of at least"
     )]
+    [InlineData("strategy: {type: qfedavg, q: 10}", "Lower strategy.max_loss or strategy.q")]
     public void What_does_not_go_together_is_refused_with_the_reason(string keys, string expected)
     {
         Assert.False(
