@@ -107,7 +107,10 @@ internal sealed class RoundWork(
         if (_plan.Control)
         {
             builder.Prefix = UpdateFile.Prefix(1);
-            codec.Encode(layout, change, [], ref random, builder);
+            // The server's c must remain the mean of all cᵢ, so the device keeps only the part of the change that it sends.
+            var unsent = new float[change.Length];
+            codec.Encode(layout, change, unsent, ref random, builder);
+            TensorPrimitives.Subtract(own, unsent, own);
         }
         return builder.ToBytes(Describe(told));
     }

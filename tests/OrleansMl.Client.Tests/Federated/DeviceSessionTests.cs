@@ -116,6 +116,42 @@ public sealed class DeviceSessionTests
         Assert.Equal(rounds.Control.Zip(own, (common, mine) => common - mine), corrections[1]);
     }
 
+    [Theory]
+    [InlineData(UpdateEncoding.TopK)]
+    [InlineData(UpdateEncoding.RandomMask)]
+    [InlineData(UpdateEncoding.Int4)]
+    public async Task A_compressed_control_variate_changes_by_what_the_server_received(
+        UpdateEncoding encoding
+    )
+    {
+        await using var rounds = await FakeRounds.StartAsync();
+        rounds.Plan = rounds.Plan with
+        {
+            Strategy = "scaffold",
+            Control = true,
+            Update = new DeviceEncoding { Encoding = encoding, Share = 0.25 },
+        };
+        using var client = Client(rounds);
+        var session = await client.Federated.OpenDeviceAsync(cancellationToken: Token);
+        float[] correction = [];
+
+        await session.TakePartAsync(FakeRounds.Adds(Change), Token);
+        using var first = rounds.LastUpdate();
+        rounds.Control = FakeRounds.Read(first, 1);
+        await session.TakePartAsync(
+            (task, token) =>
+            {
+                correction = task.Correction.ToArray();
+                return FakeRounds.Adds(Change)(task, token);
+            },
+            Token
+        );
+
+        // With a single device, c equals cᵢ and there is no drift to correct.
+        Assert.Equal(Change.Length, correction.Length);
+        Assert.All(correction, value => Assert.InRange(value, -1e-6f, 1e-6f));
+    }
+
     [Fact]
     public async Task A_device_clips_its_change_where_the_plan_asks()
     {
