@@ -7,8 +7,8 @@ namespace OrleansMl.Client.Federated;
 public sealed record RoundOutcome
 {
     /// <summary>
-    /// The <see cref="Refusal"/> of a device that left a secure round because it could no longer be sure that its individual update stays
-    /// hidden.
+    /// The value of <see cref="Refusal"/> when the device left a round because secure aggregation or local differential privacy could not
+    /// protect its update. <see cref="Reason"/> gives the cause.
     /// </summary>
     public const string Unsafe = "unsafe";
 

@@ -92,9 +92,12 @@ internal sealed class RoundWork(
 
     /// <summary>Encodes the update file.</summary>
     /// <exception cref="ArgumentException">The reported training statistics are invalid.</exception>
+    /// <exception cref="SecureFailedException">Training diverged under local differential privacy, so the update must not be sent.</exception>
     public byte[] Encode(LocalUpdate told)
     {
         var delta = Change(told);
+        if (_plan.Privacy is { Noise: > 0 })
+            RequireFinite(delta);
         var builder = new SafetensorsBuilder();
         var codec = UpdateCodecs.Create(_plan.Update);
         // The plan's seed is the same for all devices: rounded alike, their errors would add up instead of cancelling out.
@@ -123,10 +126,7 @@ internal sealed class RoundWork(
     public byte[] Mask(SecureClient client, byte[] answer, LocalUpdate told)
     {
         var delta = Change(told);
-        if (!float.IsFinite(TensorPrimitives.Norm<float>(delta)))
-            throw new SecureFailedException(
-                "Training diverged: the update contains infinite or NaN values and cannot be aggregated."
-            );
+        RequireFinite(delta);
         Clip(delta);
         if (UpdateCodecs.Create(_plan.Update) is RandomMaskCodec codec)
             delta = [.. codec.GetPlaces(layout).ToArray().Select(place => delta[place])];
@@ -210,6 +210,15 @@ internal sealed class RoundWork(
             delta.AsSpan((Task.Chosen ?? 0) * length, length)
         );
         return delta;
+    }
+
+    /// <summary>A non-finite update cannot be clipped, and masks or noise would hide from the server that training diverged.</summary>
+    private static void RequireFinite(float[] delta)
+    {
+        if (!float.IsFinite(TensorPrimitives.Norm<float>(delta)))
+            throw new SecureFailedException(
+                "Training diverged: the update contains infinite or NaN values and cannot be aggregated."
+            );
     }
 
     private void Clip(float[] delta)

@@ -195,6 +195,23 @@ public sealed class DeviceSessionTests
         Assert.Equal([("examples", "1")], last.Metadata.Select(pair => (pair.Key, pair.Value)));
     }
 
+    [Fact]
+    public async Task Local_privacy_does_not_send_a_diverged_update()
+    {
+        await using var rounds = await FakeRounds.StartAsync();
+        rounds.Plan = rounds.Plan with
+        {
+            Privacy = new DevicePrivacy { Clip = 0.5, Noise = 1 },
+        };
+        using var client = Client(rounds);
+        var session = await client.Federated.OpenDeviceAsync(cancellationToken: Token);
+
+        var outcome = await session.TakePartAsync(FakeRounds.Adds(float.NaN, 100), Token);
+
+        Assert.Equal(RoundOutcome.Unsafe, outcome.Refusal);
+        Assert.DoesNotContain(rounds.Gateway.Requests, request => request.Method == "PUT");
+    }
+
     [Theory]
     [InlineData("fedavg")]
     [InlineData("scaffold")]
