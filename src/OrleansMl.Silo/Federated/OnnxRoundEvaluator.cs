@@ -64,7 +64,7 @@ internal sealed class OnnxRoundEvaluator(
             long scored = 0;
             foreach (var file in files)
             foreach (var batch in shards.ReadRows(file.Path, columns, 0, long.MaxValue))
-            foreach (var rows in RowsOf(batch, wanted).Chunk(BatchRows))
+            foreach (var rows in RowsToScore(batch, wanted, inputs.Columns.Count).Chunk(BatchRows))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var outputs = session.Run(inputs.ToTensors(batch.Columns, rows), []);
@@ -76,11 +76,23 @@ internal sealed class OnnxRoundEvaluator(
             return scored > 0
                 ? metrics.ToEvaluation(DatasetSplits.Names[wanted])
                 : throw new InvalidInputException(
-                    $"{dataset.Id} has no rows in the split '{split}' to score the model on."
+                    $"{dataset.Id} has no rows in the split '{split}' to score the model on. Rows without a target value are skipped."
                 );
         }
     }
 
-    private static IEnumerable<int> RowsOf(DatasetBatch batch, byte split) =>
-        Enumerable.Range(0, batch.Rows).Where(row => batch.Splits[row] == split);
+    /// <summary>Returns the split's rows that have all target values. Training skips the other rows too.</summary>
+    /// <param name="batch">The input columns, followed by the target columns.</param>
+    /// <param name="split">The split's number.</param>
+    /// <param name="inputs">The number of input columns.</param>
+    internal static IEnumerable<int> RowsToScore(DatasetBatch batch, byte split, int inputs)
+    {
+        var targets = batch.Columns.Skip(inputs).ToArray();
+        return Enumerable
+            .Range(0, batch.Rows)
+            .Where(row =>
+                batch.Splits[row] == split
+                && !Array.Exists(targets, target => ScoredHead.Missing(target, row))
+            );
+    }
 }

@@ -130,8 +130,11 @@ internal sealed class ScoredHead
         return double.IsNaN(value) ? throw NoValue() : value;
     }
 
-    private static bool Missing(ColumnBatch truth, int row) =>
-        truth.Missing is { } missing && missing[row];
+    /// <summary>Whether a row has no value in a target column.</summary>
+    public static bool Missing(ColumnBatch truth, int row) =>
+        (truth.Missing is { } missing && missing[row])
+        || (truth.Texts is { } texts && texts[row] is null)
+        || (truth.Numbers is { } numbers && double.IsNaN(numbers[row]));
 
     private InvalidInputException NoValue() =>
         new(
