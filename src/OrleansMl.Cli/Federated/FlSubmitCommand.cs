@@ -29,6 +29,7 @@ internal static class FlSubmitCommand
             var path = session.Get(config);
             var yaml = await TextFiles.ReadAsync(session, path);
             var job = await session.Client.Federated.SubmitAsync(yaml, session.Stopping);
+            FlText.Notes(session, job);
             if (session.Get(follow))
                 return await FlFollower.FollowAsync(
                     session,

@@ -1,5 +1,6 @@
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Configuration;
 
 namespace OrleansMl.Cli.Federated;
 
@@ -13,8 +14,16 @@ internal static class FlText
             ? "running, pause requested"
             : Phase(job.Phase);
 
+    /// <summary>Writes the notes about a job's settings to standard error.</summary>
+    public static void Notes(CliSession session, FederatedJobSnapshot job)
+    {
+        foreach (var note in FederatedNotes.Find(job.Spec))
+            session.Note($"note: {note}");
+    }
+
     public static void Show(CliSession session, FederatedJobSnapshot job)
     {
+        Notes(session, job);
         var spec = job.Spec;
         session.Line($"job {spec.Name}: {Phase(job)}");
         session.Line(

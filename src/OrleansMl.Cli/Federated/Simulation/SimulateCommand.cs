@@ -66,6 +66,7 @@ internal static class SimulateCommand
                 await File.ReadAllTextAsync(Path.Combine(folder, spec.Job!), session.Stopping),
                 session.Stopping
             );
+        FlText.Notes(session, job);
         var classes = await ClassesAsync(session, job);
         var tally = new SimulationStatistics();
         var population = new SimulatedPopulation(spec, tally);

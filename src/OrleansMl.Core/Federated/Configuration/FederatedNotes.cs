@@ -1,0 +1,67 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Rounds.Robust;
+using OrleansMl.Core.Rounds.Strategies;
+
+namespace OrleansMl.Core.Federated.Configuration;
+
+/// <summary>Finds the settings of a valid job that do less than their names suggest.</summary>
+public static class FederatedNotes
+{
+    /// <summary>The loss of a device that the model already fits well.</summary>
+    private const double LowLoss = 0.1;
+
+    /// <summary>Rounding to coarser steps would erase much of a typical update.</summary>
+    private const double MaxRoundingStep = 1e-4;
+
+    /// <summary>Returns a message for each such setting.</summary>
+    /// <param name="spec">A job that satisfies <see cref="FederatedRules"/>.</param>
+    public static IReadOnlyList<string> Find(FederatedSpec spec)
+    {
+        ArgumentNullException.ThrowIfNull(spec);
+        return [.. Aggregation(spec), .. Privacy(spec)];
+    }
+
+    private static IEnumerable<string> Aggregation(FederatedSpec spec)
+    {
+        var (rule, strategy) = (spec.Aggregation.Rule, spec.Strategy.Type);
+        if (rule != RobustRules.Mean && (strategy is FedNova.Type or QFedAvg.Type or FedBuff.Type))
+            yield return $"The aggregation rule {rule} treats all updates equally, so the update weights of {strategy} have no effect. To use those weights, set aggregation.rule to mean.";
+
+        if (
+            rule == TrimmedMean.Name
+            && RobustRules.Create(spec.Aggregation)?.Least(1) > spec.Cohort.Quorum
+        )
+            yield return $"In a round with only {spec.Cohort.Quorum} updates (the quorum), trimmed_mean trims nothing and gives no protection against a malicious device. Raise aggregation.share or cohort.quorum.";
+
+        if (strategy == QFedAvg.Type && rule == RobustRules.Mean)
+        {
+            var weight =
+                Math.Pow(LowLoss, spec.Strategy.Parameters.GetValueOrDefault("q"))
+                / spec.Work.LearningRate;
+            var step = Math.ScaleB(1 / weight, -RoundScale.Bits(spec));
+            if (step > MaxRoundingStep)
+                yield return $"Training may stall when the loss is low: at a loss of {LowLoss}, qfedavg rounds a device's weight changes to multiples of {step:G2}. Lower strategy.q, or set strategy.max_loss to the highest loss that you expect.";
+        }
+    }
+
+    private static IEnumerable<string> Privacy(FederatedSpec spec)
+    {
+        if (
+            spec.Evaluation is { DevicesEvery: > 0 }
+            && (spec.Secure is not null || spec.Privacy is not null)
+        )
+            yield return "evaluation.devices_every produces no metrics, because secure aggregation and differential privacy hide the devices' metrics. To measure the model, use evaluation.dataset.";
+
+        if (
+            spec.Privacy is not { Type: PrivacyKind.Central } privacy
+            || spec.Cohort is not { Selection: CohortSelection.Poisson, Rate: < 1 }
+        )
+            yield break;
+
+        const string TooLow = "The reported epsilon may be too low.";
+        if (spec.Seed != 0)
+            yield return $"{TooLow} It assumes that nobody knows which devices are sampled, but the job's seed makes the sampling predictable. Remove the seed.";
+        if (spec.Cohort.SitOutRounds > 0 || privacy.DeviceEpsilon > 0)
+            yield return $"{TooLow} It assumes that each device is sampled with probability cohort.rate. When cohort.sit_out_rounds or privacy.device_epsilon excludes some devices, the remaining devices are sampled more often.";
+    }
+}
