@@ -20,7 +20,7 @@ public sealed record DeviceSessionOptions
     /// <summary>The job to take part in; null: any matching job.</summary>
     public string? Job { get; init; }
 
-    /// <summary>Labels by which jobs select devices, such as <c>platform</c>: <c>android</c>. The gateway accepts at most 32.</summary>
+    /// <summary>Labels by which jobs select devices, such as <c>platform</c>: <c>android</c>. A device can have at most 16 labels.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 

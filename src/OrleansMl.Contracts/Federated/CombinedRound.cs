@@ -36,7 +36,7 @@ public sealed record CombinedRound
     [Id(6)]
     public IReadOnlyList<Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>The means of the metrics that devices reported, such as <c>loss</c>, weighted by example count.</summary>
+    /// <summary>The means of the metrics that devices reported, such as <c>loss</c>, weighted by example count (capped at <see cref="LocalWork.MaxExamples"/>). Empty with differential privacy or secure aggregation.</summary>
     [Id(7)]
     public IReadOnlyDictionary<string, double> DeviceMetrics { get; init; } =
         new Dictionary<string, double>();
