@@ -73,7 +73,7 @@ public sealed record LabelingDocument
 
     /// <summary>The treatment of rows without a label.</summary>
     [Key(
-        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes. The value auto acts as prior if people have labeled at least 30 rows outside the test split, and as drop otherwise."
+        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes. The value auto acts as prior if people have labeled at least 30 rows outside the test split, in two or more classes. Otherwise it acts as drop."
     )]
     public UnlabeledRows Unlabeled { get; init; }
 

@@ -116,6 +116,23 @@ public sealed class LabelModelTests
         Assert.Throws<InvalidInputException>(() => Fit([truth], none, LabelModelKind.WeightedVote));
     }
 
+    [Fact]
+    public void Known_labels_of_only_one_class_do_not_turn_every_row_into_that_class()
+    {
+        var truth = Truth(0.1);
+        short[][] votes = [.. Accuracies.Select(accuracy => Votes(truth, accuracy))];
+        var positives = Array.ConvertAll(Known(truth, 2_000), k => (short)(k == 1 ? 1 : -1));
+
+        var result = Fit(votes, positives);
+
+        Assert.Equal(Fit(votes, Known(truth, 0)).Probabilities, result.Probabilities);
+        Assert.Empty(result.Scores);
+        Assert.Contains("the same class", Assert.Single(result.Warnings));
+        Assert.Throws<InvalidInputException>(() =>
+            Fit(votes, positives, LabelModelKind.WeightedVote)
+        );
+    }
+
     private static LabelModelResult Fit(
         short[][] votes,
         short[] known,

@@ -19,7 +19,7 @@ public static class LabelModelSelection
     /// <param name="known">The class index of each row whose label is known, otherwise <see cref="VoteMatrix.Abstain"/>.</param>
     /// <param name="options">The label model and the seed.</param>
     /// <param name="cancellationToken">Cancels the fit.</param>
-    /// <exception cref="InvalidInputException">The weighted vote was requested, but no label is known.</exception>
+    /// <exception cref="InvalidInputException">The weighted vote was requested, but the known labels have fewer than two classes.</exception>
     public static LabelModelResult Fit(
         VoteMatrix votes,
         short[] known,
@@ -37,10 +37,25 @@ public static class LabelModelSelection
         [
             .. features.Encode(labeledRows).Zip(labeledRows.Select(row => known[row])),
         ];
-        if (options.Kind is LabelModelKind.WeightedVote && labeled.Count == 0)
+        var hasSeveralClasses = labeled.Exists(row => row.Label != labeled[0].Label);
+        if (options.Kind is LabelModelKind.WeightedVote && !hasSeveralClasses)
             throw new InvalidInputException(
-                "The weighted-vote label model needs labeled rows for training, but there are none. Label some rows, or choose another label model."
+                "The weighted-vote label model needs labeled rows of at least two classes outside the test split. Label more rows, or choose another label model."
             );
+
+        List<string> warnings = [];
+        var shortage =
+            $"Comparing the label models needs {MinKnownLabels} labeled rows outside the test split, but there are {labeled.Count}.";
+
+        // On labels of one class, such as confirmed frauds, the model that always predicts that class wins the cross-validation.
+        if (!hasSeveralClasses && labeled.Count >= MinKnownLabels)
+        {
+            labeled.Clear();
+            shortage = "Comparing the label models needs labeled rows of at least two classes.";
+            warnings.Add(
+                "The label model ignored the labels from people, because they all have the same class (not counting the test split). Label some rows of the other classes too."
+            );
+        }
 
         var sample = Sample(features, options.Seed);
         var generative = CheckedGenerativeModel.Fit(features, sample, cancellationToken);
@@ -59,20 +74,17 @@ public static class LabelModelSelection
                     Score(LabelModelKind.WeightedVote, labeled, FitWeighted),
                 ];
 
-        var (chosen, reason) = Choose(options.Kind, scores, generative.Objection, labeled.Count);
+        var (chosen, reason) = Choose(options.Kind, scores, generative.Objection, shortage);
         var model = chosen switch
         {
             LabelModelKind.MajorityVote => MajorityVote.WithLabels(majority, labeled),
             LabelModelKind.Generative => generative.Weights,
             _ => FitWeighted(labeled),
         };
-        string[] warnings =
-            options.Kind is LabelModelKind.Generative && generative.Objection is { } objection
-                ?
-                [
-                    $"The generative model may be less accurate than a majority vote here: {objection}.",
-                ]
-                : [];
+        if (options.Kind is LabelModelKind.Generative && generative.Objection is { } objection)
+            warnings.Add(
+                $"The generative model may be less accurate than a majority vote here: {objection}."
+            );
         return new LabelModelResult(
             model.PredictAll(features, cancellationToken),
             chosen,
@@ -112,7 +124,7 @@ public static class LabelModelSelection
         LabelModelKind requested,
         LabelModelScore[] scores,
         string? objection,
-        int labels
+        string shortage
     )
     {
         if (requested is not LabelModelKind.Auto)
@@ -124,11 +136,10 @@ public static class LabelModelSelection
                 best.Kind,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"The {NameOf(best.Kind)} has the lowest log loss in {Folds}-fold cross-validation on {labels:N0} labeled rows."
+                    $"The {NameOf(best.Kind)} has the lowest log loss in {Folds}-fold cross-validation on {best.Rows:N0} labeled rows."
                 )
             );
 
-        var shortage = $"Comparing the label models needs {MinKnownLabels} labeled rows outside the test split, but there are {labels}.";
         return objection is null
             ? (
                 LabelModelKind.Generative,
