@@ -46,6 +46,8 @@ public sealed class RowLabels
                 _labels[row] = MostProbable(row);
             if (_labels[row] >= 0)
                 counts[_labels[row]]++;
+            if (human[row] < 0 && !isCovered[row] && _labels[row] >= 0)
+                UncoveredLabel ??= (classes[_labels[row]], ProbabilityOf(row, _labels[row]));
         }
 
         UncoveredRows = human.Length - HumanRows - FunctionRows;
@@ -63,6 +65,9 @@ public sealed class RowLabels
 
     /// <summary>The rows with neither.</summary>
     public long UncoveredRows { get; }
+
+    /// <summary>The label that all <see cref="UncoveredRows"/> got, with its probability; null if they got none.</summary>
+    public (string Class, double Probability)? UncoveredLabel { get; }
 
     /// <summary>The number of labeled rows by class.</summary>
     public IReadOnlyDictionary<string, long> Counts { get; }

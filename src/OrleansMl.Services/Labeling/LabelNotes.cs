@@ -35,8 +35,8 @@ internal static class LabelNotes
         return labels.Unlabeled switch
         {
             UnlabeledRows.Keep => $"{rows}; their label columns are empty.",
-            UnlabeledRows.Prior =>
-                $"{rows}; they got the label model's probabilities for a row without votes.",
+            UnlabeledRows.Prior when labels.UncoveredLabel is { } label =>
+                $"{rows}. The label model labeled all of them '{label.Class}', with a probability of {label.Probability:0%}. If that is wrong for most of these rows, label more of them manually, or set 'unlabeled: drop'.",
             _ when labels.FunctionRows == 0 => $"{rows} and were left out.",
             _ => $"{rows} and were left out. To include them, set 'unlabeled: prior'.",
         };
