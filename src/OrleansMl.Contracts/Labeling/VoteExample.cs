@@ -9,7 +9,7 @@ public sealed record VoteExample
     /// <summary>The class that the function voted for.</summary>
     public required string Vote { get; init; }
 
-    /// <summary>The row's label from people; null if it has none.</summary>
+    /// <summary>The row's label from people; null if the row has none or is in the test split.</summary>
     public string? Label { get; init; }
 
     /// <summary>Whether another function votes for a different class.</summary>

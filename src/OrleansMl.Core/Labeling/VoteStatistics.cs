@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
 
 namespace OrleansMl.Core.Labeling;
 
@@ -10,15 +11,22 @@ public sealed class VoteStatistics
 
     private readonly Agreement[] _rows;
     private readonly short[] _known;
+    private readonly byte[] _splits;
     private readonly IReadOnlyList<string> _classes;
 
     /// <summary>Finds the rows on which functions overlap or conflict.</summary>
     /// <param name="votes">One array per function, with a class index or -1 for each row.</param>
     /// <param name="known">Each row's label from people, or -1.</param>
+    /// <param name="splits">Each row's split.</param>
     /// <param name="classes">The class names.</param>
-    public VoteStatistics(IEnumerable<short[]> votes, short[] known, IReadOnlyList<string> classes)
+    public VoteStatistics(
+        IEnumerable<short[]> votes,
+        short[] known,
+        byte[] splits,
+        IReadOnlyList<string> classes
+    )
     {
-        (_known, _classes) = (known, classes);
+        (_known, _splits, _classes) = (known, splits, classes);
         _rows = new Agreement[known.Length];
 
         var firstVotes = new short[known.Length];
@@ -102,13 +110,16 @@ public sealed class VoteStatistics
     private bool IsIncorrect(short[] votes, int row) =>
         _known[row] >= 0 && _known[row] != votes[row];
 
+    // Functions that were corrected to match the labels of test rows would inflate the test metrics.
+    private bool ShowsLabel(int row) => _known[row] >= 0 && _splits[row] != DatasetSplits.Test;
+
     private List<VoteExample> FindExamples(short[] votes, int count)
     {
         var voted = Enumerable.Range(0, votes.Length).Where(row => votes[row] >= 0);
         return
         [
             .. voted
-                .Where(row => IsIncorrect(votes, row))
+                .Where(row => ShowsLabel(row) && IsIncorrect(votes, row))
                 .Concat(voted.Where(row => _rows[row] is Agreement.Conflict))
                 .Concat(voted)
                 .Distinct()
@@ -117,7 +128,7 @@ public sealed class VoteStatistics
                 {
                     Row = row,
                     Vote = _classes[votes[row]],
-                    Label = _known[row] < 0 ? null : _classes[_known[row]],
+                    Label = ShowsLabel(row) ? _classes[_known[row]] : null,
                     IsConflict = _rows[row] is Agreement.Conflict,
                 }),
         ];

@@ -93,6 +93,7 @@ public sealed class LabelingAnalyzer(HumanLabelReader humans, LabelingRowReader 
         var statistics = new VoteStatistics(
             matrix.Columns,
             human.Labels,
+            human.Splits,
             resolved.Labeling.Classes
         );
         return new LabelingAnalysis
