@@ -51,6 +51,30 @@ public sealed class InterpretabilitySectionTests
         Assert.Contains("'a'", writer.Findings[0].Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_column_that_sets_only_the_spread_is_important_to_a_quantile()
+    {
+        var random = new SplitMix64(1);
+        var context = new ExplainedModel((a, _, _) => 0.8 * a).Context(
+            ExplainedModel.Rows(0, 300, Row),
+            ExplainedModel.Rows(300, 1_000, Row)
+        );
+        var writer = new SectionWriter("interpretability");
+
+        new InterpretabilitySection([]).Write(context with { Quantile = 0.9 }, writer);
+
+        // Shuffling the column leaves the squared error unchanged.
+        var importance = writer.Build().Tables.Single();
+        Assert.Contains("pinball loss", importance.Description, StringComparison.Ordinal);
+        Assert.Equal(0.029, importance.Rows[0][3].Number!.Value, 0.012);
+
+        (double, double, double, double) Row(int _)
+        {
+            var a = random.NextDouble();
+            return (a, 0, 0, a * ((2 * random.NextDouble()) - 1));
+        }
+    }
+
     private static (ReportContext, SectionWriter) Write(
         Func<double, double, double, double> formula,
         double noise

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Reports.Interpretability;
 
@@ -29,14 +30,15 @@ internal sealed class FeatureImportance(
     public IReadOnlyList<int> Ranking { get; } =
     [.. Enumerable.Range(0, shap.Length).OrderByDescending(feature => shap[feature])];
 
-    private string LossName => sample.Predictions.LossName;
+    private string LossName =>
+        context.Quantile is null ? sample.Predictions.LossName : "pinball loss";
 
     public void Write(SectionWriter section)
     {
         var budget = context.PredictionBudget / 4;
         var measured = Math.Min(Math.Min(TableRows, shap.Length), budget / MinRows);
         var rows = Math.Min(sample.Rows.Count, budget / Math.Max(1, measured));
-        var losses = sample.Predictions.Losses(sample.Rows.Targets[..rows]);
+        var losses = Losses(sample.Predictions, sample.Rows.Targets[..rows]);
         var increases = Ranking
             .Take(rows > 1 ? measured : 0)
             .ToDictionary(feature => feature, feature => Permute(feature, losses));
@@ -65,6 +67,18 @@ internal sealed class FeatureImportance(
         AddUnused(section, increases, isReported: !isLeak);
     }
 
+    // Squared error does not reward a feature that predicts the spread of the target, which a quantile depends on.
+    private double[] Losses(ReportPredictions predictions, double[] targets) =>
+        context.Quantile is { } level
+            ?
+            [
+                .. targets.Select(
+                    (target, row) =>
+                        NumberMetrics.Miss(predictions.Values[row] - target, (float)level)
+                ),
+            ]
+            : predictions.Losses(targets);
+
     /// <summary>Returns the mean increase in loss, with its 95% margin, when each row takes a feature from another row.</summary>
     private (double Mean, double Margin) Permute(int feature, double[] losses)
     {
@@ -76,9 +90,10 @@ internal sealed class FeatureImportance(
                 rows.Length,
                 (i, each) => each == feature ? (rows[i] + 1) % sample.Rows.Count : rows[i]
             );
-            var permuted = context
-                .Model.Predict(inputs)
-                .Losses(ColumnRows.Take(sample.Rows.Targets, 1, rows));
+            var permuted = Losses(
+                context.Model.Predict(inputs),
+                ColumnRows.Take(sample.Rows.Targets, 1, rows)
+            );
             increases.AddRange(permuted.Select((loss, i) => loss - losses[rows[i]]));
         }
 
