@@ -75,6 +75,25 @@ public sealed class InterpretabilitySectionTests
         }
     }
 
+    [Fact]
+    public void A_column_that_is_nearly_always_zero_gets_a_partial_dependence_plot()
+    {
+        var context = new ExplainedModel((a, b, _) => a + b).Context(
+            ExplainedModel.Rows(0, 300, Row),
+            ExplainedModel.Rows(300, 1_000, Row)
+        );
+        var writer = new SectionWriter("interpretability");
+
+        new InterpretabilitySection([]).Write(context, writer);
+
+        var curve = writer.Build().Charts.Single(chart => chart.XLabel == "a").Series.Single();
+        Assert.Equal(0, curve.X[0]);
+        Assert.InRange(curve.X.Count, 10, 12);
+
+        static (double, double, double, double) Row(int row) =>
+            (row % 40 == 0 ? row : 0, row % 7, 0, 0);
+    }
+
     private static (ReportContext, SectionWriter) Write(
         Func<double, double, double, double> formula,
         double noise

@@ -76,16 +76,24 @@ internal static class PartialDependence
                 .OrderBy(row => table.Number(feature, row)),
         ];
         int[] distinct = [.. sorted.DistinctBy(row => table.Number(feature, row))];
-        return distinct.Length <= points
-            ? distinct
-            :
-            [
-                .. Enumerable
-                    .Range(0, points)
-                    .Select(i => sorted[(int)((i + 0.5) / points * sorted.Length)])
-                    .DistinctBy(row => table.Number(feature, row)),
-            ];
+        if (distinct.Length <= points)
+            return distinct;
+
+        int[] grid = [.. Quantiles(sorted, points).DistinctBy(row => table.Number(feature, row))];
+        if (grid.Length >= points / 2)
+            return grid;
+
+        // Most quantiles fall on one frequent value, such as 0, so the other values get the remaining points.
+        return
+        [
+            .. grid.Concat(Quantiles(distinct, points - grid.Length))
+                .DistinctBy(row => table.Number(feature, row))
+                .OrderBy(row => table.Number(feature, row)),
+        ];
     }
+
+    private static IEnumerable<int> Quantiles(int[] sorted, int count) =>
+        Enumerable.Range(0, count).Select(i => sorted[(int)((i + 0.5) / count * sorted.Length)]);
 
     private static double[] MeanWith(ExplainedSample sample, int rows, int feature, int source)
     {
