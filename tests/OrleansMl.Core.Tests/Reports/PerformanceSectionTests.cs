@@ -121,6 +121,22 @@ public sealed class PerformanceSectionTests
     }
 
     [Fact]
+    public void A_column_whose_values_repeat_in_a_cycle_can_be_sliced_by_each_value()
+    {
+        const int Count = 10_000;
+        var weekdays = BinnedColumn.ForSlices(
+            new DatasetColumn { Name = "weekday", Kind = ColumnKind.Number },
+            new ColumnBatch
+            {
+                Numbers = [.. Enumerable.Range(0, Count).Select(row => (double)(row % 5))],
+            },
+            Count
+        )!;
+
+        Assert.Equal(5, weekdays.ValueBins);
+    }
+
+    [Fact]
     public void The_exact_test_is_the_hypergeometric_tail()
     {
         var errors = Enumerable.Range(0, 500).Select(row => row < 60 ? 1.0 : 0).ToArray();

@@ -169,6 +169,10 @@ internal sealed class BinnedColumn
         [
             .. values.Where((value, row) => row % step == 0 && double.IsFinite(value)),
         ];
+
+        // The sample misses values that repeat with the period of its step, such as the weekdays of daily rows.
+        if (!sorted.Distinct().Skip(quantiles.Count + 1).Any())
+            sorted = Array.FindAll(values, double.IsFinite);
         Array.Sort(sorted);
 
         double[] distinct = [.. sorted.Distinct()];
