@@ -163,6 +163,25 @@ public sealed class PerformanceSectionTests
         Assert.Equal(codes.Split(','), findings.Select(finding => finding.Code));
     }
 
+    [Theory]
+    [InlineData(0.49, "Lower")]
+    [InlineData(0.51, "Raise")]
+    public void The_advice_moves_the_threshold_towards_the_class_that_is_never_predicted(
+        double probability,
+        string advice
+    )
+    {
+        var (rows, random) = Table(seed: 4);
+
+        var (_, findings) = Classify(rows, random, (_, _) => probability);
+
+        Assert.StartsWith(
+            advice,
+            findings.Single(finding => finding.Code == "class_never_predicted").Advice,
+            StringComparison.Ordinal
+        );
+    }
+
     [Fact]
     public void Probabilities_that_are_all_too_high_point_to_the_class_frequencies()
     {
