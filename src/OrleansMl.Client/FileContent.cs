@@ -2,7 +2,7 @@ using System.Net;
 
 namespace OrleansMl.Client;
 
-/// <summary>A file as a body, streamed, with a report of the bytes sent.</summary>
+/// <summary>A request body that streams a file and reports upload progress.</summary>
 internal sealed class FileContent : HttpContent
 {
     private const int BufferBytes = 1 << 20;

@@ -8,7 +8,7 @@ internal sealed class FileDownload(GatewayTransport transport, GatewayCall call,
     private const int BufferBytes = 1 << 20;
     private readonly GatewayCall _call = call with { Streamed = true };
 
-    /// <summary>Whether the response's ETag is the file's SHA-256. A file that is generated while it is sent has none.</summary>
+    /// <summary>Whether the response's ETag is the file's SHA-256. A file that is generated during the download has no checksum.</summary>
     public bool HasChecksum { get; init; } = true;
 
     public async Task<long> RunAsync(CancellationToken cancellationToken)

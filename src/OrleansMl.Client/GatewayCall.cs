@@ -5,7 +5,7 @@ namespace OrleansMl.Client;
 /// <see cref="IsRepeatable"/> is false.
 /// </summary>
 /// <param name="Method">The method.</param>
-/// <param name="Path">Path and query below the endpoint, without a slash in front.</param>
+/// <param name="Path">The path and query relative to the endpoint, without a leading slash.</param>
 internal sealed record GatewayCall(HttpMethod Method, string Path)
 {
     /// <summary>Creates the body for each attempt; null if there is none.</summary>

@@ -18,7 +18,7 @@ public sealed class OrleansMlClientOptions
     public IReadOnlyList<Uri> Endpoints { get; set; } = [new("http://127.0.0.1:8080")];
 
     /// <summary>
-    /// How endpoints are discovered. Default: only <see cref="Endpoints"/>, which works in any network. Choose
+    /// How endpoints are discovered. By default, the client uses only the addresses in <see cref="Endpoints"/>. Choose
     /// <see cref="EndpointDiscovery.Cluster"/> if silos are added and removed while the client runs.
     /// </summary>
     public EndpointDiscovery Discovery { get; set; }
@@ -29,7 +29,7 @@ public sealed class OrleansMlClientOptions
     /// </summary>
     public TimeSpan DiscoveryInterval { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>API key, sent as a bearer token. Default: none, which is enough on loopback.</summary>
+    /// <summary>API key, sent as a bearer token. Default: none. A local cluster without API keys needs no key.</summary>
     public string? ApiKey { get; set; }
 
     /// <summary>
@@ -52,7 +52,10 @@ public sealed class OrleansMlClientOptions
     /// </summary>
     public TimeSpan StreamIdleTimeout { get; set; } = TimeSpan.FromSeconds(45);
 
-    /// <summary>The maximum number of retries per call. Default: 12, which outlasts a silo failure at the default delays.</summary>
+    /// <summary>
+    /// The maximum number of retries per call. Default: 12. With the default delays, 12 retries give the cluster enough time to recover
+    /// from a silo failure.
+    /// </summary>
     public int MaxRetries { get; set; } = 12;
 
     /// <summary>
@@ -77,8 +80,8 @@ public sealed class OrleansMlClientOptions
     public long MaxResponseBytes { get; set; } = 256L << 20;
 
     /// <summary>
-    /// The encoding of tensors over HTTP. Default: binary, which needs a fraction of JSON's CPU time at both ends. In binary, non-finite
-    /// outputs are returned unchanged, and the gateway rejects non-finite inputs. gRPC and grains always use binary.
+    /// The encoding of tensors over HTTP. Default: binary, which needs a fraction of JSON's CPU time at both ends. The binary encoding
+    /// preserves NaN and infinity in outputs. The gateway rejects non-finite inputs. gRPC and grains always use binary.
     /// </summary>
     public TensorFormat TensorFormat { get; set; } = TensorFormat.Binary;
 
@@ -88,7 +91,7 @@ public sealed class OrleansMlClientOptions
     /// <summary>The clock for timeouts and delays.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
-    /// <summary>The source of jitter. The client synchronizes access, so it need not be thread-safe.</summary>
+    /// <summary>The random number generator for retry jitter. The generator does not need to be thread-safe.</summary>
     public Random Random { get; set; } = new();
 
     /// <summary>Called before each retry; it must not block.</summary>
@@ -145,7 +148,7 @@ public sealed class OrleansMlClientOptions
             );
     }
 
-    /// <summary>The same options, to be changed for one use.</summary>
+    /// <summary>Returns a shallow copy of the options.</summary>
     internal OrleansMlClientOptions Copy() => (OrleansMlClientOptions)MemberwiseClone();
 
     /// <summary>A pooled handler.</summary>

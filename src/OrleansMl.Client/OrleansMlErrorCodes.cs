@@ -22,8 +22,8 @@ public static class OrleansMlErrorCodes
     public const string Overloaded = "overloaded";
 
     /// <summary>
-    /// A rate limit of the key, model or address was reached. The client has already waited for the requested delay, if its timeout
-    /// allowed.
+    /// A rate limit of the key, model or address was reached. Before throwing, the client waits for <c>Retry-After</c> and retries, unless
+    /// the wait would exceed the call's timeout.
     /// </summary>
     public const string RateLimited = "rate_limited";
 

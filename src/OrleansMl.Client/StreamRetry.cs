@@ -9,7 +9,7 @@ internal sealed class StreamRetry(GatewayTransport transport, string what)
     public void Reset() => _broken = 0;
 
     /// <summary>Waits before the next connection.</summary>
-    /// <exception cref="OrleansMlException">There were too many.</exception>
+    /// <exception cref="OrleansMlException">Too many consecutive connections broke.</exception>
     public async Task WaitAsync(string failure, CancellationToken cancellationToken)
     {
         var options = transport.Options;

@@ -62,7 +62,7 @@ internal static class EvaluateCommand
         });
         var check = command.Option<bool>(
             "--check",
-            "Exit with code 1 if the scores differ from those reported by training. The check fails even if the measured accuracy differs only slightly from the accuracy that training reported."
+            "Exit with code 1 if the scores differ from those reported by training. Accuracy must match exactly; other metrics have a small tolerance."
         );
         var minimum = command.Option<double?>(
             "--min-accuracy 0…1",

@@ -127,7 +127,7 @@ internal sealed class EvaluationAccumulator(
         if (Output.Threshold is { } threshold)
             yield return ThresholdTuning.Describe(Output.Name, threshold);
         if (!HasTrainedBaseline)
-            yield return "This model version has no baseline from training. The baseline shown predicts the most frequent class or the mean of the evaluated rows.";
+            yield return "This model version has no baseline from training. Instead, the baseline is computed from the evaluated rows: it always predicts their most frequent class or their mean.";
     }
 
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>

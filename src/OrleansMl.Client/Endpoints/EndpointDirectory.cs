@@ -38,7 +38,7 @@ internal sealed partial class EndpointDirectory : IDisposable
         _current = _configured[0];
     }
 
-    /// <summary>The look-up under way, or the last one.</summary>
+    /// <summary>The current refresh of the endpoint list, or the last refresh if none is running.</summary>
     public Task Refreshing
     {
         get

@@ -7,14 +7,15 @@ public enum EndpointDiscovery
     Configured = 0,
 
     /// <summary>
-    /// The cluster's list of available gateways, fetched from any endpoint that responds (the configured ones last). Use it when the
-    /// client can reach the addresses that silos advertise, not behind a load balancer. If all configured endpoints are https, only https
-    /// endpoints are used.
+    /// The client fetches the list of available gateways from the cluster. Use this mode if the client can reach the addresses that silos
+    /// advertise. Do not use it if the silos are behind a load balancer. If all configured endpoints are https, only https endpoints are
+    /// used.
     /// </summary>
     Cluster = 1,
 
     /// <summary>
-    /// All addresses to which the configured host names resolve. Only without TLS, since a certificate names a host, not its addresses.
+    /// All addresses to which the configured host names resolve. This mode does not support TLS, because a server's certificate is valid
+    /// for its host name and not for its IP addresses.
     /// </summary>
     Dns = 2,
 }

@@ -7,7 +7,7 @@ namespace OrleansMl.Client.Grains;
 
 /// <summary>
 /// Imports data by grain calls. Each method uploads its data in chunks, submits the import, and returns the new version once it is durable.
-/// Calls that fail with their silo are retried under one command ID, so the data is imported once.
+/// If a silo fails, the call is retried with the same command ID, so the data is imported only once.
 /// </summary>
 public static class DatasetImportGrainExtensions
 {
@@ -82,7 +82,10 @@ public static class DatasetImportGrainExtensions
         CancellationToken cancellationToken = default
     ) => dataset.ImportRowsAsync(rows.ToAsyncEnumerable(), options, cancellationToken);
 
-    /// <summary>Imports rows that arrive asynchronously, such as the results of a database query. They are mapped as in the other overload.</summary>
+    /// <summary>
+    /// Imports rows that arrive asynchronously, such as the results of a database query. Properties are mapped to columns as in the
+    /// overload for <c>IEnumerable</c>.
+    /// </summary>
     /// <exception cref="InvalidInputException">There are no rows, or they do not match the dataset.</exception>
     [RequiresDynamicCode("Serializes TRow by reflection.")]
     [RequiresUnreferencedCode("Serializes TRow by reflection.")]

@@ -7,8 +7,8 @@ using OrleansMl.Client.Serving.Resilience;
 namespace OrleansMl.Client.Hosting;
 
 /// <summary>
-/// Reads the client's options from configuration. The standard binder would add the configured endpoints to the default one, and read the
-/// timeout <c>1</c> as one day.
+/// Reads the client's options from configuration. The standard .NET binder is not used, because it would keep the default endpoint in
+/// addition to the configured ones. It would also parse a timeout of <c>1</c> as one day.
 /// </summary>
 internal static class ClientOptionsBinder
 {

@@ -17,7 +17,7 @@ public static class OrleansMlClientServiceCollectionExtensions
     /// <see cref="HealthCheckName"/>. Existing registrations, such as mocks, are kept. Options are validated when the host starts.
     /// </summary>
     /// <param name="services">The app's services.</param>
-    /// <param name="configure">Sets the options. The app's logger factory and <see cref="TimeProvider"/> are already set.</param>
+    /// <param name="configure">Sets the options. When this delegate runs, the options already hold the app's logger factory and <see cref="TimeProvider"/>.</param>
     public static IServiceCollection AddOrleansMlClient(
         this IServiceCollection services,
         Action<OrleansMlClientOptions> configure

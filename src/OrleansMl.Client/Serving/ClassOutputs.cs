@@ -14,7 +14,7 @@ internal static class ClassOutputs
         : [];
 
     /// <summary>Reads the outputs of <paramref name="count"/> examples.</summary>
-    /// <exception cref="InvalidOperationException">They are not a classifier's.</exception>
+    /// <exception cref="InvalidOperationException">The outputs are not those of a classifier.</exception>
     public static IReadOnlyList<ClassPrediction> Read(
         ModelSignature signature,
         IReadOnlyList<InferenceTensor> outputs,

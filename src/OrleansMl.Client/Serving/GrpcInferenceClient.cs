@@ -44,7 +44,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
     /// <param name="requests">The requests; the memory of each must not change until its response arrives.</param>
     /// <param name="options">The version, the key and the timeout for the whole stream (none by default).</param>
     /// <param name="cancellationToken">Cancels the stream.</param>
-    /// <exception cref="OrleansMlException">The stream could not be opened, or broke. An invalid request gets an error response instead.</exception>
+    /// <exception cref="OrleansMlException">The stream could not be opened, or broke. An invalid request does not throw; its error is returned in the stream.</exception>
     public async IAsyncEnumerable<InferenceStreamAnswer> StreamAsync(
         string model,
         IAsyncEnumerable<InferenceRequest> requests,

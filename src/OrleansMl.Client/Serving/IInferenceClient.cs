@@ -11,7 +11,7 @@ public interface IInferenceClient : IDisposable
 {
     /// <summary>Runs a model on tensors.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="request">The tensors, as the model's signature names them. Their memory must not change until the call is done.</param>
+    /// <param name="request">The input tensors, whose names must match the model's signature. Their memory must not change until the call is done.</param>
     /// <param name="options">The call's options; null: <see cref="InferenceCallOptions.Default"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The response. Calling <see cref="InferenceResponse.Release"/> returns its memory to a pool, and is optional.</returns>
@@ -26,7 +26,7 @@ public interface IInferenceClient : IDisposable
 
     /// <summary>Gets the inputs and outputs of the version that would serve a request.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="options">Selects the version; null: the one that serves calls without a version.</param>
+    /// <param name="options">Selects the version; null selects the version that serves requests by default.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="OrleansMlException">No such model or version, or no response in time.</exception>
     Task<ModelDescription> DescribeAsync(

@@ -111,7 +111,7 @@ public sealed class JobsClient : IJobsClient
 
     /// <summary>Downloads one Parquet part of a scored dataset and verifies its SHA-256.</summary>
     /// <param name="job">The job.</param>
-    /// <param name="part">Its number, from 0, in the rows' order.</param>
+    /// <param name="part">The zero-based index of the part. Parts are in row order.</param>
     /// <param name="path">The target path.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>

@@ -43,8 +43,8 @@ public sealed class ModelClient : IModelClient
     private string? Target { get; init; }
 
     /// <summary>
-    /// Returns a client for files and datasets that also hold true values. An imported model without column names takes the other
-    /// columns in their order.
+    /// Returns a client for scoring files and datasets that include a ground-truth column. If an imported model has no column names, the
+    /// ground-truth column is skipped and the remaining columns are matched by position.
     /// </summary>
     /// <param name="column">The column with the true values.</param>
     public ModelClient WithTarget(string column) =>
@@ -52,7 +52,7 @@ public sealed class ModelClient : IModelClient
 
     IModelClient IModelClient.WithTarget(string column) => WithTarget(column);
 
-    /// <summary>Runs the model on tensors, as its signature names them.</summary>
+    /// <summary>Runs the model on input tensors, whose names must match the model's signature.</summary>
     /// <param name="inputs">All the model's inputs; the first dimension is the batch.</param>
     /// <param name="outputs">Names of the outputs wanted; none means all.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

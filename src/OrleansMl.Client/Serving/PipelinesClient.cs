@@ -23,7 +23,7 @@ public sealed class PipelinesClient : IPipelinesClient
     /// <param name="expected">If given, the pipeline is saved only if this is its newest version (0: it does not exist).</param>
     /// <param name="commandId">A retry with the same ID gets the original response. Default: a new ID, reused for all attempts.</param>
     /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>conflict</c> when the name is a model's or another version is the newest; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), the name belongs to a model or <paramref name="expected"/> is not the newest version (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ModelVersionSnapshot> SaveAsync(
         string pipeline,
         string document,

@@ -15,7 +15,7 @@ public sealed class SchedulesClient : ISchedulesClient
     /// <param name="document">YAML or JSON: cron, time_zone, batch, overlap, misfire and more.</param>
     /// <param name="expected">If given, the document is saved only if this is its current revision (0: it does not exist).</param>
     /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the times are invalid or the batch can't be run, <c>conflict</c> for another revision; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), the schedule's times or scoring job are invalid (<c>invalid_input</c>), <paramref name="expected"/> is not the current revision (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<BatchScheduleSnapshot> SetAsync(
         string schedule,
         string document,

@@ -56,7 +56,7 @@ public static class ClusterTokenClientBuilderExtensions
 
     /// <summary>Authenticates this client's grain calls with a token from <paramref name="issue"/>, renewed before it expires.</summary>
     /// <param name="builder">The client.</param>
-    /// <param name="issue">Requests a token. Pass an <c>async</c> lambda, so that its result is converted implicitly.</param>
+    /// <param name="issue">Requests a token. Use an <c>async</c> lambda, so that the compiler can convert the token response to the expected type.</param>
     public static IClientBuilder UseOrleansMlToken(
         this IClientBuilder builder,
         Func<CancellationToken, Task<ClusterTokenAnswer>> issue

@@ -11,16 +11,16 @@ public sealed class WorkClient : IWorkClient
     internal WorkClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>Submits a task; it is durable when this returns.</summary>
-    /// <param name="kind">The task kind, which must be registered on the silos and open to apps.</param>
+    /// <param name="kind">The task kind, which must be registered on the silos and allow submission by clients.</param>
     /// <param name="document">The task's parameters as YAML or JSON, with the keys that its kind defines.</param>
     /// <param name="workId">The task's ID: the same ID with the same request returns the same task. Default: a new ID, reused for all attempts.</param>
     /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
     /// <param name="keepFor">How long the task is kept after it ends, a minute to 3,650 days. Default: set by its kind.</param>
-    /// <param name="accelerator"><c>auto</c>, <c>cpu</c> or <c>cuda</c>: compute slots of silos that train. Default: slots for its kind.</param>
-    /// <param name="slots">Slots that it needs at once, 1 to 256.</param>
+    /// <param name="accelerator"><c>auto</c>, <c>cpu</c> or <c>cuda</c> runs the task in a training slot of that type. By default, the task's kind determines which slots it uses.</param>
+    /// <param name="slots">The number of slots that the task occupies, 1 to 256.</param>
     /// <param name="again">Whether to run the task even if an identical one has already run.</param>
     /// <param name="cancellationToken">Cancels the wait; the task may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the kind isn't open, <c>conflict</c> for an id taken by a different request; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), clients may not submit this kind of task (<c>invalid_input</c>), the ID belongs to a different request (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<WorkSnapshot> SubmitAsync(
         string kind,
         string document,

@@ -18,8 +18,8 @@ public sealed record BatchingPolicy
     public bool Enabled { get; init; } = true;
 
     /// <summary>
-    /// The maximum number of rows per batch; a larger request runs alone. On a CPU, most of the gain is reached at 8 rows, and a larger
-    /// batch makes its first request wait for its last. Default 32; 1 to 4,096.
+    /// The maximum number of rows per batch; a larger request runs alone. On a CPU, batches of 8 rows already give most of the throughput
+    /// gain. Larger batches add latency, because every request waits for the whole batch. Default 32; 1 to 4,096.
     /// </summary>
     [Id(1)]
     [Range(1, 4_096)]
@@ -41,7 +41,10 @@ public sealed record BatchingPolicy
     [Range(1, 1_000_000)]
     public int QueueLimit { get; init; } = 1_024;
 
-    /// <summary>The number of priority levels; 1 is the highest. A request with a larger number gets the lowest level. Default 10; 1 to 100.</summary>
+    /// <summary>
+    /// The number of priority levels; 1 is the highest. A request whose priority exceeds this number gets the lowest priority. Default 10;
+    /// 1 to 100.
+    /// </summary>
     [Id(4)]
     [Range(1, 100)]
     public int PriorityLevels { get; init; } = 10;
@@ -51,9 +54,9 @@ public sealed record BatchingPolicy
     public int DefaultPriority { get; init; } = 5;
 
     /// <summary>
-    /// The timeout for queueing and execution of a request that specifies none, in microseconds. A request that cannot meet it, given the
-    /// measured cost of the batches ahead, is rejected immediately (503); an expired request is never executed. 0 means no limit. Default
-    /// 0; at most 3,600,000,000.
+    /// The timeout for queueing and execution of a request that specifies none, in microseconds. A request is rejected immediately (503) if
+    /// the batches ahead of it are expected to take too long. An expired request is never executed. 0 means no limit. Default 0; at most
+    /// 3,600,000,000.
     /// </summary>
     [Id(6)]
     [Range(0, 3_600_000_000)]
@@ -65,9 +68,8 @@ public sealed record BatchingPolicy
     public int Instances { get; init; }
 
     /// <summary>
-    /// Whether to batch requests even if it was not verified that batching preserves predictions. The owner thereby asserts that each
-    /// row's prediction depends only on that row. Has no effect on models whose inputs or outputs do not have one row per request row.
-    /// Default false.
+    /// Whether to batch requests even if it was not verified that batching preserves predictions. Enable this only if each row's prediction
+    /// depends on that row alone. The setting has no effect unless all inputs and outputs have a batch dimension. Default false.
     /// </summary>
     [Id(8)]
     public bool AssumeIndependentRows { get; init; }

@@ -13,7 +13,7 @@ public interface IModelServingGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<ServingPolicySnapshot> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Replaces the policy; durable on return. Serving silos apply it within their refresh interval.</summary>
+    /// <summary>Replaces the policy; durable on return. Each serving silo applies the new policy at its next periodic refresh.</summary>
     /// <exception cref="InvalidInputException">The policy is invalid; the message names the section and key.</exception>
     /// <exception cref="NotFoundException">No such model.</exception>
     /// <exception cref="ConflictException">The policy does not have the expected revision.</exception>

@@ -24,8 +24,8 @@ public sealed record InferenceRequest
     public InferenceParameters Parameters { get; init; } = InferenceParameters.None;
 
     /// <summary>
-    /// The owner of the inputs' memory; null if it is garbage-collected. The caller releases it on receiving the response, so code that
-    /// reads the inputs later, or after the caller may have cancelled, must hold it. It never leaves this process.
+    /// The owner of the inputs' memory; null if it is garbage-collected. The caller releases the memory when it receives the response or
+    /// cancels. Code that reads the inputs after that point must hold its own reference. This property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

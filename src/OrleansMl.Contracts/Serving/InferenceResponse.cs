@@ -36,8 +36,8 @@ public sealed record InferenceResponse
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
-    /// The owner of the outputs' memory, for code that reads them longer than the caller; null if it is garbage-collected. It never
-    /// leaves this process.
+    /// The owner of the outputs' memory; null if the memory is garbage-collected. Code that reads the outputs after the caller has released
+    /// them must hold its own reference. This property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

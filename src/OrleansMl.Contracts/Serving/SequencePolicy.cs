@@ -14,7 +14,10 @@ public sealed record SequencePolicy
     [Id(0)]
     public IReadOnlyList<SequenceStateSpec> States { get; init; } = [];
 
-    /// <summary>Whether a request for an inactive sequence starts it without <c>sequence_start</c>. An expired sequence then restarts silently.</summary>
+    /// <summary>
+    /// Whether a request for an inactive sequence starts it without <c>sequence_start</c>. If true, a request for an expired sequence
+    /// restarts it from the initial state, without an error.
+    /// </summary>
     /// <value>The default is false: such a request is rejected.</value>
     [Id(1)]
     public bool ImplicitStart { get; init; }

@@ -29,14 +29,17 @@ public sealed record WatchPolicy
     public string ReferenceSplit { get; init; } = "train";
 
     /// <summary>
-    /// Maps inputs and outputs to dataset columns with different names, as <c>"input": "column"</c>; at most 1,000. The mapping is
-    /// already known for a model trained here.
+    /// Maps inputs and outputs to dataset columns with different names, as <c>"input": "column"</c>; at most 1,000. Models trained on the
+    /// cluster do not need this mapping.
     /// </summary>
     [Id(3)]
     public IReadOnlyDictionary<string, string> Columns { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The window length in seconds, 10 to 86,400. Windows start at multiples of it since the Unix epoch.</summary>
+    /// <summary>
+    /// The window length in seconds, 10 to 86,400. Windows are aligned to the Unix epoch: with a length of 300, they start at 12:00, 12:05
+    /// and so on.
+    /// </summary>
     /// <value>The default is 300.</value>
     [Id(4)]
     [Range(10, 86_400)]
@@ -75,7 +78,8 @@ public sealed record WatchPolicy
     public OutOfDistributionPolicy? OutOfDistribution { get; init; }
 
     /// <summary>
-    /// Whether the built-in alerts on missing values and on input drift apply where <see cref="Alerts"/> has no rule for them. Null means true.
+    /// Whether to enable the built-in alerts on missing values and input drift. A rule in <see cref="Alerts"/> replaces the corresponding
+    /// built-in alert. Null means true.
     /// </summary>
     [Id(12)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -98,7 +98,7 @@ internal sealed partial class OnnxInferenceEngine
 
         using var unchanged = TryOpen(original);
         if (unchanged is null && rewrite.ZipMaps.Count == 0)
-            return "The rewritten graph was not compared with the original, which this machine cannot load.";
+            return "The rewritten graph was not compared with the original, because this machine cannot load the original graph.";
 
         using var repaired = unchanged is null
             ? OpenRepaired(rewrite, original, $"{target}.repaired")

@@ -17,7 +17,7 @@ namespace OrleansMl.Gateway.Serving;
 internal static class PredictEndpoints
 {
     private const string TargetHelp =
-        "A column with true values, to leave out when an imported model takes the columns in their order.";
+        "The ground-truth column. It is skipped when columns are matched to an imported model's input by position.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {

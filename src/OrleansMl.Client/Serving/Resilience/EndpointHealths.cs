@@ -42,7 +42,7 @@ internal sealed partial class EndpointHealths(
         return closed ?? untried ?? Of(endpoints[first]);
     }
 
-    /// <summary>Whether a call may go at once to an endpoint that it didn't try yet.</summary>
+    /// <summary>Returns whether there is an untried endpoint whose circuit is not open.</summary>
     public bool HasOther(IReadOnlyList<Uri> endpoints, IReadOnlyCollection<Uri> tried)
     {
         var now = Now();

@@ -25,13 +25,13 @@ internal sealed class InferenceCall(
     private int _running;
     private int _tries;
 
-    /// <summary>The call that Polly works on.</summary>
+    /// <summary>Gets the call from a Polly context.</summary>
     public static InferenceCall Of(ResilienceContext context) =>
         context.Properties.GetValue(Key, null!);
 
     public string Model { get; } = model;
 
-    /// <summary>Null: the model is to be described, not run.</summary>
+    /// <summary>The request to run; null if the call only gets the model's signature.</summary>
     public InferenceRequest? Request { get; } = request;
 
     public InferenceCallOptions Options { get; } = options;
@@ -46,8 +46,8 @@ internal sealed class InferenceCall(
     public bool IsSequence { get; } = request?.Parameters.SequenceId is not null;
 
     /// <summary>
-    /// Whether the call can be retried after it may have been executed: inference is stateless, and a sequence applies a request with an
-    /// ID once.
+    /// Whether the call is safe to retry even if it was already executed. Stateless requests always are; a sequence request is safe only if
+    /// the server can recognize the duplicate.
     /// </summary>
     public bool IsRepeatable { get; } =
         request?.Parameters.SequenceId is null || !string.IsNullOrEmpty(request.Id);

@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>The grain, for callers in a silo and for Orleans clients: Orleans finds the silo.</summary>
+/// <summary>Sends requests as grain calls, from a silo or an Orleans client. Orleans chooses the silo.</summary>
 internal sealed class GrainInferenceTransport(IGrainFactory grains) : IInferenceTransport
 {
     /// <summary>A placeholder endpoint that represents the cluster.</summary>

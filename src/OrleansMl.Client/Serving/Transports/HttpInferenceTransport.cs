@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>The Open Inference Protocol over HTTP, tensors in binary both ways, in rented memory.</summary>
+/// <summary>Sends Open Inference Protocol requests over HTTP, using pooled memory.</summary>
 internal sealed class HttpInferenceTransport : IInferenceTransport
 {
     private const string KeyHeader = "X-Request-Key";

@@ -8,7 +8,7 @@ namespace OrleansMl.Client.Serving.Transports;
 /// <summary>Writes a tensor's elements as JSON, flat.</summary>
 internal static class TensorJson
 {
-    /// <exception cref="InvalidInputException">It holds a number that isn't finite, or JSON has no form of its type.</exception>
+    /// <exception cref="InvalidInputException">The tensor contains NaN or infinity, or its datatype cannot be written as JSON.</exception>
     public static void Write(Utf8JsonWriter writer, InferenceTensor tensor)
     {
         var data = tensor.Data.Span;

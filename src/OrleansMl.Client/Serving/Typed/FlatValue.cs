@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Numbers one after the other: an array or a memory.</summary>
+/// <summary>A flat list of numbers, stored as an array or as <c>Memory</c>.</summary>
 internal sealed class FlatValue<T, TValue>(
     Func<TValue, ReadOnlyMemory<T>> elements,
     Func<T[], TValue> make

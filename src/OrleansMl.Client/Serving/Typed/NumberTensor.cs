@@ -8,7 +8,7 @@ namespace OrleansMl.Client.Serving.Typed;
 /// <summary>Converts numbers of another type to a tensor's bytes.</summary>
 internal static class NumberTensor
 {
-    /// <exception cref="InvalidInputException">A value isn't one of the tensor's datatype, or the values are no numbers.</exception>
+    /// <exception cref="InvalidInputException">A value does not fit the tensor's datatype, or the values are not numbers.</exception>
     public static byte[] Convert<T>(ReadOnlySpan<T> values, TensorSignature tensor)
         where T : unmanaged =>
         default(T) switch

@@ -12,7 +12,7 @@ internal static class RowShape
     /// <param name="own">The value's own dimensions; null: it is flat.</param>
     /// <param name="count">The value's elements.</param>
     /// <param name="place">The value's location, for error messages.</param>
-    /// <exception cref="InvalidInputException">The value can't be a row.</exception>
+    /// <exception cref="InvalidInputException">The value's shape does not match one row of the input.</exception>
     public static long[] Of(
         TensorSignature tensor,
         long[]? given,

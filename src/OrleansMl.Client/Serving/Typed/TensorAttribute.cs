@@ -15,8 +15,8 @@ public sealed class TensorAttribute : Attribute
     public string? Name { get; }
 
     /// <summary>
-    /// The dimensions of one row, for flat arrays where the model has more than one dynamic dimension. Default: the model's shape, with
-    /// one dynamic dimension inferred.
+    /// The shape of one row. Set it if the property is a flat array and the model's input has more than one dynamic dimension. Default: the
+    /// model's shape, with one dynamic dimension inferred.
     /// </summary>
     public long[]? Shape { get; init; }
 

@@ -17,7 +17,7 @@ internal abstract class TensorValue<TValue>
     /// <summary>Appends the value's elements.</summary>
     public abstract void Write(TValue value, IBufferWriter<byte> target);
 
-    /// <summary>Reads a row's elements, from <paramref name="at"/> on, which is moved behind them.</summary>
+    /// <summary>Reads one row starting at the offset <paramref name="at"/>, and advances the offset past the row.</summary>
     public abstract TValue Read(ReadOnlySpan<byte> data, ref int at, ReadOnlySpan<long> row);
 
     protected static int Elements(ReadOnlySpan<long> row)

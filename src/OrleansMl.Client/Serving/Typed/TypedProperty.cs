@@ -8,8 +8,8 @@ namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>A property mapped to a tensor.</summary>
 /// <param name="Property">The property.</param>
-/// <param name="Tensor">The tensor's name where it was given; null: the property's own.</param>
-/// <param name="Shape">A row's dimensions where they were given.</param>
+/// <param name="Tensor">The tensor's name from the attribute; null to use the property's name.</param>
+/// <param name="Shape">The shape of one row from the attribute, if it has one.</param>
 /// <param name="Datatype">The datatype of its elements.</param>
 /// <param name="Value">Its <see cref="TensorValue{TValue}"/>.</param>
 internal sealed record TypedProperty(
@@ -20,7 +20,7 @@ internal sealed record TypedProperty(
     object Value
 )
 {
-    /// <summary>The property for a message.</summary>
+    /// <summary>The property's qualified name, for error messages.</summary>
     public string Place => $"{Property.DeclaringType!.Name}.{Property.Name}";
 
     /// <summary>Returns all mapped properties of a type.</summary>
@@ -57,8 +57,8 @@ internal sealed record TypedProperty(
     /// <summary>Finds the tensor to which this property maps.</summary>
     /// <param name="model">The model.</param>
     /// <param name="tensors">Its inputs or outputs.</param>
-    /// <param name="kind">What one of them is called.</param>
-    /// <param name="verb">What the model does with them.</param>
+    /// <param name="kind">The noun for a tensor in error messages: input or output.</param>
+    /// <param name="verb">The verb that introduces the model's tensors in error messages.</param>
     /// <exception cref="InvalidInputException">No tensor has its name, or the tensor has a different type.</exception>
     public TensorSignature Fit(
         ModelDescription model,

@@ -16,8 +16,8 @@ public enum ExplanationMethod
     ShapleySampling = 1,
 
     /// <summary>
-    /// Exact Shapley values, for boosted trees only. They are in the output's unit for regression, and in terms of the raw score behind a
-    /// class's probability for classification (the log-odds for two classes and for booleans).
+    /// Exact Shapley values, for boosted trees only. For regression, the values have the same unit as the output. For classification, they
+    /// are on the scale of the raw scores (log-odds for binary classification).
     /// </summary>
     [JsonStringEnumMemberName("shapley")]
     Shapley = 2,

@@ -15,7 +15,10 @@ public sealed record ExplanationRequest
     [Id(0)]
     public ExplanationMethod Method { get; init; }
 
-    /// <summary>The number of sampled feature permutations for <c>shapley-sampling</c>, 1 to 10,000. Each costs one evaluation per feature.</summary>
+    /// <summary>
+    /// The number of sampled feature permutations for <c>shapley-sampling</c>, 1 to 10,000. Each permutation costs about one model
+    /// evaluation per feature.
+    /// </summary>
     /// <value>The default is 16.</value>
     [Id(1)]
     public int Samples { get; init; } = 16;
@@ -38,8 +41,8 @@ public sealed record ExplanationRequest
     public long Seed { get; init; } = 42;
 
     /// <summary>
-    /// The side length of an image patch in pixels, or the number of adjacent vector elements, that are masked together. Null means 1 for
-    /// vectors, and for images a size that gives at most 7 patches per side.
+    /// The size of a patch, which is masked as one feature. For images, this is the side length in pixels; for vectors, the number of
+    /// adjacent elements. By default, an image is divided into at most 7 × 7 patches, and each vector element is a separate feature.
     /// </summary>
     [Id(6)]
     public int? Patch { get; init; }

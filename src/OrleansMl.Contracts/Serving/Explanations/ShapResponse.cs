@@ -15,7 +15,10 @@ public sealed record ShapResponse
     /// <summary>The unit of the values: <c>output</c>, <c>probability</c>, <c>log-odds</c>, <c>logit</c> (before the softmax) or <c>log</c>.</summary>
     public required string Scale { get; init; }
 
-    /// <summary>The input columns. If the only input is a vector or an image, its elements or patches.</summary>
+    /// <summary>
+    /// The feature names, which are usually the input columns. If the model's only input is a vector or an image, the features are its
+    /// elements or patches.
+    /// </summary>
     public required IReadOnlyList<string> Features { get; init; }
 
     /// <summary>One explanation per row of the request.</summary>

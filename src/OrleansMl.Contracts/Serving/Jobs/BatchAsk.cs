@@ -12,7 +12,10 @@ public sealed record BatchAsk
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>A version number, an alias or <c>latest</c>; empty resolves like a prediction request without a reference.</summary>
+    /// <summary>
+    /// A version number, an alias or <c>latest</c>. An empty string selects the version that is served by default, ignoring any traffic
+    /// split.
+    /// </summary>
     [Id(1)]
     public string Reference { get; init; } = "";
 

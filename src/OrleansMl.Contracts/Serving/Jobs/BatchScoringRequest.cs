@@ -8,7 +8,10 @@ public sealed record BatchScoringRequest
     /// <summary>The model's name.</summary>
     public required string Model { get; init; }
 
-    /// <summary>A version number, an alias or <c>latest</c>; empty resolves like a prediction request without a reference.</summary>
+    /// <summary>
+    /// A version number, an alias or <c>latest</c>. An empty string selects the version that is served by default, ignoring any traffic
+    /// split.
+    /// </summary>
     public string Reference { get; init; } = "";
 
     /// <summary>The dataset's name.</summary>

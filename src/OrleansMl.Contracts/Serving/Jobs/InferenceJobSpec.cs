@@ -53,7 +53,9 @@ public sealed record InferenceJobSpec
     [Id(10)]
     public string SubmittedBy { get; init; } = "";
 
-    /// <summary>The feature views and their dataset versions that the rows are joined with, by their lineage names; null: the model uses no feature view.</summary>
+    /// <summary>
+    /// The lineage IDs of the feature views and dataset versions from which the job reads features. Null if the model uses no feature view.
+    /// </summary>
     [Id(11)]
     public IReadOnlyList<string>? FeatureSources { get; init; }
 }

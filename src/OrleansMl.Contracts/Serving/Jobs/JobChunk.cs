@@ -27,7 +27,7 @@ public sealed record JobChunk
     [Id(4)]
     public long Unanswered { get; init; }
 
-    /// <summary>Notes on the chunk's rows. Set only in the report; the job stores the merged notes of all chunks.</summary>
+    /// <summary>Notes on the chunk's rows. Null in a stored chunk, because the job merges the notes of all chunks into one set.</summary>
     [Id(5)]
     public JobNotes? Notes { get; init; }
 }

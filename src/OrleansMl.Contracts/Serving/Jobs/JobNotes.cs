@@ -5,7 +5,9 @@ namespace OrleansMl.Contracts.Serving.Jobs;
 [Alias("oml.JobNotes")]
 public sealed record JobNotes
 {
-    /// <summary>The maximum number of listed rows and categories. The counts include all of them.</summary>
+    /// <summary>
+    /// The maximum number of listed rows and categories. The counts also include the rows and categories that are not listed.
+    /// </summary>
     public const int MaxNamed = 20;
 
     /// <summary>The number of rows without a prediction.</summary>

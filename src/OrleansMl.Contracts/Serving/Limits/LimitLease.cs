@@ -13,7 +13,9 @@ public sealed record LimitLease
     [Id(1)]
     public double Share { get; init; }
 
-    /// <summary>For the first lease, the seconds during which the limit cannot have been used, so that the token buckets were refilling.</summary>
+    /// <summary>
+    /// In a first lease, the number of seconds for which no silo has used the limit. The silo fills its token buckets for that time.
+    /// </summary>
     [Id(2)]
     public double IdleSeconds { get; init; }
 

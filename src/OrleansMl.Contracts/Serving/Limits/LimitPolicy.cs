@@ -66,7 +66,7 @@ public sealed record LimitPolicy
     [Range(0, 1e15)]
     public long? RowsPerMonth { get; init; }
 
-    /// <summary>Whether these requests are rejected first when the gateway is near capacity. Default false.</summary>
+    /// <summary>Whether the key's requests are rejected first when the gateway is near capacity. Default false.</summary>
     [Id(11)]
     public bool LowPriority { get; init; }
 

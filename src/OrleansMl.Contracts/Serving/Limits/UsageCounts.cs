@@ -21,11 +21,11 @@ public sealed record UsageCounts
     [Id(3)]
     public long Refused { get; init; }
 
-    /// <summary>The requests reserved by silos that were then lost; they count as used.</summary>
+    /// <summary>The request quota that silos had reserved when they failed. This quota counts as used.</summary>
     [Id(4)]
     public long LostRequests { get; init; }
 
-    /// <summary>The rows reserved by silos that were then lost.</summary>
+    /// <summary>The row quota that silos had reserved when they failed.</summary>
     [Id(5)]
     public long LostRows { get; init; }
 }

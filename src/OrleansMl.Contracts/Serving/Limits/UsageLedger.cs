@@ -25,7 +25,7 @@ public sealed record UsageLedger
     [Id(4)]
     public long Revision { get; init; }
 
-    /// <summary>The policy at that revision.</summary>
+    /// <summary>The most recently reported limit policy.</summary>
     [Id(5)]
     public LimitPolicy Policy { get; init; } = new();
 }

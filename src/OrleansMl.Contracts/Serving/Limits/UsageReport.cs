@@ -13,7 +13,7 @@ public sealed record UsageReport
     [Id(1)]
     public required long Number { get; init; }
 
-    /// <summary>The day of the reservation against which this usage counts.</summary>
+    /// <summary>The day on which the reported quota was reserved.</summary>
     [Id(2)]
     public DateOnly Day { get; init; }
 
@@ -37,11 +37,11 @@ public sealed record UsageReport
     [Id(7)]
     public long WantedRows { get; init; }
 
-    /// <summary>The number of requests that a caller is waiting for; a smaller grant is of no use.</summary>
+    /// <summary>The minimum request quota that the silo needs to admit a waiting caller.</summary>
     [Id(8)]
     public long NeededRequests { get; init; }
 
-    /// <summary>The number of rows that a caller is waiting for.</summary>
+    /// <summary>The minimum row quota that the silo needs to admit a waiting caller.</summary>
     [Id(9)]
     public long NeededRows { get; init; }
 }

@@ -130,7 +130,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 "",
                 "steps",
-                $"expected a chain of at most {PipelineLimits.MaxDepth} steps and conditions that depend on one another, got {builder.Depth}."
+                $"expected a chain of at most {PipelineLimits.MaxDepth} dependent steps, but the longest chain has {builder.Depth}. Each condition counts as a step."
             );
     }
 

@@ -191,7 +191,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<bool>(
                 step.Path,
                 "first_of",
-                "some rows might have none of these values. Either end the list with a value that all rows have, or merge a 'when' step with its 'otherwise' step."
+                "some rows might have none of these values. End 'first_of' with a value that is computed for every row. Alternatively, list the outputs of both a 'when' step and its 'otherwise' step."
             );
         var name = step.Name;
         builder.Add(
