@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Scoring;
@@ -48,9 +49,11 @@ internal static class ScoringSpecs
             throw new InvalidInputException(
                 $"job '{id}': 'chunkRows' must be from 1 to {MaxChunkRows}, got {spec.ChunkRows}."
             );
-        if (spec.Rows < 1 || spec.Rows / spec.ChunkRows >= maxChunks)
+        if (spec.Rows < 1)
+            throw new InvalidInputException($"job '{id}': the input has no rows.");
+        if (spec.Rows > (long)spec.ChunkRows * maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': the input has {spec.Rows} rows. An input needs at least 1 row, and must fill fewer than {maxChunks} chunks. Each chunk holds {spec.ChunkRows} rows ('chunkRows'). To score a larger input, increase 'chunkRows'."
+                $"job '{id}': the input has {spec.Rows} rows, but a job can have at most {maxChunks} chunks ({ScoringOptions.Section}:{nameof(ScoringOptions.MaxChunks)}) of {spec.ChunkRows} rows. Increase 'chunk_rows' or the chunk limit."
             );
 
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))

@@ -48,7 +48,7 @@ public sealed class ScoringOptions : ICheckedOptions
 
     /// <summary>
     /// Maximum chunks per job. A chunk is the rows between two checkpoints (<c>chunk_rows</c>), and each chunk adds to the job's stored
-    /// record. Default 5,000.
+    /// record. A job with more than <c>MaxChunks</c> × <c>chunk_rows</c> rows to score is rejected. Default 5,000.
     /// </summary>
     [Range(1, 100_000)]
     public int MaxChunks { get; set; } = 5_000;
