@@ -1,10 +1,9 @@
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Services.Scoring;
 
 /// <summary>Limits for batch scoring jobs, which compute predictions in the background, and how long their results are kept.</summary>
-public sealed class ScoringOptions : ICheckedOptions
+public sealed class ScoringOptions
 {
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Jobs";
@@ -25,15 +24,12 @@ public sealed class ScoringOptions : ICheckedOptions
     public int QueueLimit { get; set; } = 10_000;
 
     /// <summary>Ignored; accepted for compatibility with 0.1.0. Silos report all tasks together.</summary>
-    [Range(0.1, 3_600)]
     public TimeSpan HeartbeatPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Ignored; accepted for compatibility with 0.1.0. <c>OrleansMl:TrainingPool:LeaseExpiry</c> applies to all tasks.</summary>
-    [Range(0, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Ignored; accepted for compatibility with 0.1.0. <c>OrleansMl:TrainingPool:ReconcilePeriod</c> applies to all tasks.</summary>
-    [Range(0.1, 3_600)]
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
@@ -52,10 +48,4 @@ public sealed class ScoringOptions : ICheckedOptions
     /// </summary>
     [Range(1, 100_000)]
     public int MaxChunks { get; set; } = 5_000;
-
-    IEnumerable<string> ICheckedOptions.Problems()
-    {
-        if (LeaseExpiry < 2 * HeartbeatPeriod)
-            yield return $"{nameof(LeaseExpiry)}: expected at least twice {nameof(HeartbeatPeriod)} ({HeartbeatPeriod}), got {LeaseExpiry}.";
-    }
 }

@@ -2,7 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Documents;
 using OrleansMl.Grains.Scoring;
+using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Grains.Tests.Serving;
 
@@ -25,5 +27,17 @@ public sealed class ScoringLimitsTests
             ScoringSpecs.Check("nightly", spec with { Rows = 31 }, maxChunks: 3)
         );
         Assert.Contains("at most 3 chunks", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Ignored_options_never_prevent_startup()
+    {
+        var options = new ScoringOptions
+        {
+            HeartbeatPeriod = TimeSpan.FromMinutes(1),
+            ReconcilePeriod = TimeSpan.Zero,
+        };
+
+        Assert.Empty(DeclaredRanges.Problems(options, ""));
     }
 }
