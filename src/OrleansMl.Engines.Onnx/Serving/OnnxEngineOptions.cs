@@ -22,13 +22,15 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     [Range(1, 256)]
     public int IntraOpThreads { get; set; } = 1;
 
-    /// <summary>Threads across the operations of a model. Has no effect, because operations always run in sequence. Default 1.</summary>
-    [Range(1, 256)]
+    /// <summary>
+    /// Ignored; accepted for compatibility with earlier releases. A model's operations always run in sequence. To use several threads per
+    /// prediction, set <c>Onnx:IntraOpThreads</c>.
+    /// </summary>
     public int InterOpThreads { get; set; } = 1;
 
     /// <summary>
-    /// Whether the threads of <c>Onnx:IntraOpThreads</c> and <c>Onnx:InterOpThreads</c> spin (busy-wait) when idle. Spinning saves
-    /// microseconds of latency and triples CPU usage. Default false.
+    /// Whether the threads of <c>Onnx:IntraOpThreads</c> spin (busy-wait) when idle. Spinning saves microseconds of latency and triples CPU
+    /// usage. Default false.
     /// </summary>
     public bool AllowSpinning { get; set; }
 

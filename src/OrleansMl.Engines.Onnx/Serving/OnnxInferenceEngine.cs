@@ -160,7 +160,6 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         var created = new SessionOptions
         {
             IntraOpNumThreads = _options.IntraOpThreads,
-            InterOpNumThreads = _options.InterOpThreads,
             ExecutionMode = ExecutionMode.ORT_SEQUENTIAL,
             EnableCpuMemArena = _options.UseMemoryArena,
             EnableMemoryPattern = _options.UseMemoryPattern,
@@ -172,7 +171,6 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         {
             var spinning = _options.AllowSpinning ? "1" : "0";
             created.AddSessionConfigEntry("session.intra_op.allow_spinning", spinning);
-            created.AddSessionConfigEntry("session.inter_op.allow_spinning", spinning);
             if (_options.ExecutionProvider == Cuda)
             {
                 using var cuda = new OrtCUDAProviderOptions();
