@@ -28,8 +28,8 @@ public sealed record ModelImportOptions
     public IReadOnlyList<string> WeightPaths { get; init; } = [];
 
     /// <summary>
-    /// Inputs that may have missing values (NaN in a tensor, null in JSON); <c>all</c> means every input that supports them. Default:
-    /// those that the model declares, as tree models do.
+    /// Inputs that may have missing values (NaN in a tensor, null in JSON); <c>all</c> means every input that supports them. By default, the import
+    /// detects the inputs that handle missing values, such as those of tree models.
     /// </summary>
     public IReadOnlyList<string> Missing { get; init; } = [];
 

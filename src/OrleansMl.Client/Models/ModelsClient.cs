@@ -127,13 +127,13 @@ public sealed class ModelsClient : IModelsClient
         CancellationToken cancellationToken = default
     ) => ReviewAsync(model, reference, "propose", new() { Reason = reason }, cancellationToken);
 
-    /// <summary>Approves a proposed version; it is being served when this returns.</summary>
+    /// <summary>Approves a proposed version and, by default, makes it the champion before returning.</summary>
     /// <param name="model">The model.</param>
     /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
     /// <param name="reason">The reason for the approval.</param>
     /// <param name="keepsAlias">Whether to leave the alias <c>champion</c> unchanged, for a canary or a flow to move.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if another reviewer must decide; the version was not proposed, or no response.</exception>
+    /// <exception cref="OrleansMlException">Another reviewer must decide (<c>conflict</c>), the version was not proposed, or the cluster did not respond.</exception>
     public Task<ModelSnapshot> ApproveAsync(
         string model,
         string reference,
@@ -150,7 +150,7 @@ public sealed class ModelsClient : IModelsClient
         );
 
     /// <summary>Declines a proposed version.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if another reviewer must decide; the version was not proposed, or no response.</exception>
+    /// <exception cref="OrleansMlException">Another reviewer must decide (<c>conflict</c>), the version was not proposed, or the cluster did not respond.</exception>
     public Task<ModelSnapshot> DeclineAsync(
         string model,
         string reference,
@@ -161,7 +161,7 @@ public sealed class ModelsClient : IModelsClient
     /// <summary>Uploads an external ONNX file and registers it as a version. The model is loaded and run once before this returns.</summary>
     /// <param name="model">The model; it may be new.</param>
     /// <param name="path">The file, streamed.</param>
-    /// <param name="options">Labels, task, source, files with weights, a sample.</param>
+    /// <param name="options">Import options, such as class labels, external weight files and a sample request.</param>
     /// <param name="sent">Receives the number of bytes sent so far.</param>
     /// <param name="cancellationToken">Cancels the upload; the version may have been registered.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
@@ -235,7 +235,7 @@ public sealed class ModelsClient : IModelsClient
     /// <param name="expected">If given, the policy changes only if this is its current revision.</param>
     /// <param name="force">Whether to change the policy even if a serving silo could not load a version.</param>
     /// <param name="cancellationToken">Cancels the wait; the policy may have been changed.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an invalid policy; <c>conflict</c> for another revision, or a silo that can't serve a version; no such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The code is <c>invalid_input</c> if the policy is invalid. The code is <c>conflict</c> if the current revision is not the expected one, or if a silo can't serve a version. Also thrown if the model does not exist or the cluster does not respond.</exception>
     public Task<ServingPolicySnapshot> SetServingAsync(
         string model,
         ServingPolicy policy,
@@ -267,8 +267,8 @@ public sealed class ModelsClient : IModelsClient
 
     /// <summary>Compares two versions by their traffic statistics.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="baseline">The baseline version; null: the one in the model's traffic.</param>
-    /// <param name="candidate">The candidate version; null: the one in the model's traffic.</param>
+    /// <param name="baseline">The baseline version. The default is the canary's old version or, without a canary, the lowest version with traffic.</param>
+    /// <param name="candidate">The candidate version. The default is the canary's new version or, without a canary, the highest version with traffic.</param>
     /// <param name="confidence">0.5 to 0.9999.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">No such model, no such versions in its traffic, or no response.</exception>

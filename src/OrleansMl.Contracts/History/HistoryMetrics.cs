@@ -27,13 +27,13 @@ public static class HistoryMetrics
     /// <summary>The 99th percentile of the latency, within 10%.</summary>
     public const string LatencyP99 = "latency_p99";
 
-    /// <summary>The population stability index (PSI) of the input that the label names.</summary>
+    /// <summary>The population stability index (PSI), with one series per input.</summary>
     public const string Drift = "drift";
 
-    /// <summary>The population stability index (PSI) of the output that the label names.</summary>
+    /// <summary>The population stability index (PSI), with one series per output.</summary>
     public const string OutputDrift = "output_drift";
 
-    /// <summary>The fraction of missing values of the input that the label names.</summary>
+    /// <summary>The fraction of missing values, with one series per input.</summary>
     public const string Missing = "missing";
 
     /// <summary>The number of monitored rows.</summary>
@@ -54,22 +54,22 @@ public static class HistoryMetrics
     /// <summary>The used fraction of the disk that holds the silo's data directory.</summary>
     public const string Disk = "disk";
 
-    /// <summary>The free space on that disk.</summary>
+    /// <summary>The free space on the disk that holds the silo's data directory.</summary>
     public const string DiskFreeBytes = "disk_free_bytes";
 
-    /// <summary>The utilization of the GPU that the label names.</summary>
+    /// <summary>The GPU utilization, with one series per GPU.</summary>
     public const string Gpu = "gpu";
 
-    /// <summary>The used fraction of the memory of the GPU that the label names.</summary>
+    /// <summary>The fraction of GPU memory in use, with one series per GPU.</summary>
     public const string GpuMemory = "gpu_memory";
 
     /// <summary>The mean number of tasks that wait for a slot.</summary>
     public const string QueuedTasks = "queued_tasks";
 
-    /// <summary>The mean number of compute slots in use, for the accelerator that the label names.</summary>
+    /// <summary>The mean number of compute slots in use, with one series per accelerator.</summary>
     public const string Slots = "slots";
 
-    /// <summary>The slot-hours used, for the accelerator that the label names.</summary>
+    /// <summary>The slot-hours used, with one series per accelerator.</summary>
     public const string SlotHours = "slot_hours";
 
     /// <summary>The size of the stored artifacts.</summary>

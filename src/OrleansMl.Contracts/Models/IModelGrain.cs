@@ -56,8 +56,8 @@ public interface IModelGrain : IGrainWithStringKey
     Task<ModelSnapshot> MoveAliasAsync(AliasMove move, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Points the alias <c>champion</c> at the version that currently serves requests without a version, so that newer versions no longer receive
-    /// them automatically. Does nothing if that is already the case or the model has no version.
+    /// Gives the alias <c>champion</c> to the version that is currently served by default. Newer versions then no longer take over the
+    /// traffic automatically. An existing champion keeps the alias. Does nothing if the model has no version.
     /// </summary>
     [Alias("KeepChampion")]
     Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);

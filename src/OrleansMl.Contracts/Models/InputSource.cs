@@ -15,7 +15,7 @@ public sealed record InputSource
     [Id(1)]
     public required string Column { get; init; }
 
-    /// <summary>The feature that fills the column; null: the column belongs to the rows.</summary>
+    /// <summary>The feature store feature that fills the column; null if the input data supplies the column itself.</summary>
     [Id(2)]
     public FeatureOrigin? Feature { get; init; }
 }

@@ -11,16 +11,16 @@ public sealed record ModelComparison
     /// <summary>The version to compare with; null if there is none yet.</summary>
     public ModelVersionId? Against { get; init; }
 
-    /// <summary>How the rows got the features of <see cref="Model"/>; null: it uses no feature view.</summary>
+    /// <summary>A summary of the feature store join for <see cref="Model"/>; null if that version uses no feature view.</summary>
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
-    /// <summary>How the rows got the features of <see cref="Against"/>; null: it uses no feature view.</summary>
+    /// <summary>A summary of the feature store join for <see cref="Against"/>; null if that version uses no feature view.</summary>
     public Datasets.FeatureJoinSummary? AgainstFeatures { get; init; }
 
     /// <summary>The columns in which missing values were imputed for the model; null: there are none.</summary>
     public IReadOnlyList<Serving.Jobs.ImputedColumn>? Imputed { get; init; }
 
-    /// <summary>The same for the version that it is compared with.</summary>
+    /// <summary>The columns in which missing values were imputed for <see cref="Against"/>; null if there are none.</summary>
     public IReadOnlyList<Serving.Jobs.ImputedColumn>? AgainstImputed { get; init; }
 
     /// <summary>The dataset version that the rows come from.</summary>
@@ -29,7 +29,7 @@ public sealed record ModelComparison
     /// <summary>The number of rows that the other version can score but this version cannot. They are excluded from all slices.</summary>
     public long Unanswered { get; init; }
 
-    /// <summary>Says which labels the scores use, if labeling functions labeled some rows; otherwise null.</summary>
+    /// <summary>A note on whether the scores use human labels or labels from labeling functions; null if the dataset has no labels from labeling functions.</summary>
     public string? LabelNote { get; init; }
 
     /// <summary>Whether the scores include rows that labeling functions labeled.</summary>

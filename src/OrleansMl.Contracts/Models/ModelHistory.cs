@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>The scores of a model's versions on the rows added by each dataset version, showing the effect of new data and any forgetting.</summary>
+/// <summary>The scores of a model's versions on older and newer data. Rows are grouped by the dataset version that added them. The scores show whether new data helped and whether the model forgot older data.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelHistory")]
 public sealed record ModelHistory

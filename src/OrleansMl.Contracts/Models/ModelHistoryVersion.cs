@@ -25,7 +25,7 @@ public sealed record ModelHistoryVersion
     [Id(4)]
     public double? Score { get; init; }
 
-    /// <summary>The drop in score relative to the parent, on the rows that the parent already knew.</summary>
+    /// <summary>How much worse this version scores than its parent version on the parent's older data.</summary>
     [Id(5)]
     public double? Forgetting { get; init; }
 

@@ -31,7 +31,7 @@ public sealed record ModelLineage
     [Id(5)]
     public string? Source { get; init; }
 
-    /// <summary>Whether settings omitted from <see cref="Config"/> were inferred from the data; otherwise the defaults of release 0.1.0 applied.</summary>
+    /// <summary>Whether settings omitted from <see cref="Config"/> were inferred from the data. If false, omitted settings had the fixed defaults of release 0.1.0.</summary>
     [Id(6)]
     public bool DataDecides { get; init; }
 

@@ -41,7 +41,7 @@ public sealed record ModelRegistration
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
-    /// <summary>For a pipeline: its document, whose bytes <see cref="Onnx"/> identifies. A model's versions are either all pipelines or all ordinary models.</summary>
+    /// <summary>The pipeline's definition, if the version is a pipeline. For a pipeline, <see cref="Onnx"/> is the artifact ID of this definition. A model's versions are either all pipelines or all ordinary models.</summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 

@@ -31,7 +31,7 @@ public sealed record ModelSignature
     [Id(5)]
     public string? ProbabilitiesOutput { get; init; }
 
-    /// <summary>The values of <see cref="LabelOutput"/> by class index, if the classes were renamed at import; otherwise null.</summary>
+    /// <summary>The original class values that <see cref="LabelOutput"/> returns, by class index. Null unless the classes were renamed at import.</summary>
     [Id(6)]
     public IReadOnlyList<string>? ClassValues { get; init; }
 

@@ -11,7 +11,7 @@ public sealed record ModelSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The latest version that can be served; 0 if the model has only <see cref="StoredVersions"/>.</summary>
+    /// <summary>The latest version that can be served; 0 if all of the model's versions are stored but not servable (<see cref="StoredVersions"/>).</summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
 
@@ -31,7 +31,7 @@ public sealed record ModelSnapshot
     [Id(5)]
     public bool IsPipeline { get; init; }
 
-    /// <summary>The newest version that serves requests without a version, if that is not the latest version. It is the meaning of <c>latest</c> in a traffic section. Null means the latest version.</summary>
+    /// <summary>The newest version that is compatible with existing callers; null if that is the latest version. In a traffic policy, <c>latest</c> resolves to this version.</summary>
     [Id(6)]
     public int? Shared { get; init; }
 

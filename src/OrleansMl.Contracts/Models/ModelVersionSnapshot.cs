@@ -41,7 +41,7 @@ public sealed record ModelVersionSnapshot
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
-    /// <summary>For a pipeline: its document, YAML or JSON, whose bytes <see cref="Onnx"/> identifies. Null for an ordinary model.</summary>
+    /// <summary>The pipeline's definition in YAML or JSON; null for an ordinary model. For a pipeline, <see cref="Onnx"/> is the artifact ID of this definition.</summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 
@@ -49,7 +49,7 @@ public sealed record ModelVersionSnapshot
     [Id(10)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
-    /// <summary>Notes about the version, one sentence each: training notes, and any alias that was not moved because callers would be affected.</summary>
+    /// <summary>Notes about the version, one sentence each. A note comes from training, or explains why an alias was not moved to this version.</summary>
     [Id(11)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
@@ -57,7 +57,7 @@ public sealed record ModelVersionSnapshot
     [Id(12)]
     public string? Unbatched { get; init; }
 
-    /// <summary>The findings of the leakage and sanity checks of its training; null if it was not checked, as imported and federated versions are not.</summary>
+    /// <summary>The warnings from the leakage and sanity checks during training. Null if the checks did not run, as for imported and federated versions.</summary>
     [Id(13)]
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 }

@@ -22,7 +22,7 @@ public sealed record SliceScore
     public IReadOnlyDictionary<string, double> Against { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The metrics of the model's baseline on these rows; empty for a version that has no stored baseline.</summary>
+    /// <summary>The metrics of a constant baseline prediction, such as the most frequent training class, on these rows; empty for a version that has no stored baseline.</summary>
     public IReadOnlyDictionary<string, double> Baseline
     {
         get => field ?? ReadOnlyDictionary<string, double>.Empty;
@@ -32,12 +32,12 @@ public sealed record SliceScore
     /// <summary>The reduction in mean loss per row relative to the other model: log loss for classes, squared error for numbers, pinball loss for a quantile. Null if there is no other model.</summary>
     public double? Gain { get; init; }
 
-    /// <summary>The 95% margin of sampling noise. A gain above it is statistically significant.</summary>
+    /// <summary>The half-width of the 95% confidence interval of <see cref="Gain"/>. A gain larger than this half-width is statistically significant.</summary>
     public double? Noise { get; init; }
 
-    /// <summary>Whether the model is significantly better: the gain exceeds the noise.</summary>
+    /// <summary>Whether the model is significantly better: the gain's confidence interval lies above zero.</summary>
     public bool IsBetter => Gain > Noise;
 
-    /// <summary>Whether the model is significantly worse: the negative gain exceeds the noise.</summary>
+    /// <summary>Whether the model is significantly worse: the gain's confidence interval lies below zero.</summary>
     public bool IsWorse => -Gain > Noise;
 }

@@ -18,8 +18,8 @@ public sealed record TensorSignature
     public required IReadOnlyList<long> Shape { get; init; }
 
     /// <summary>
-    /// Whether this input accepts missing values: null in JSON; in tensors NaN (FP32, FP64), <see cref="long.MinValue"/> (INT64) or an
-    /// empty string (BYTES). Other datatypes and outputs never allow missing values.
+    /// Whether this input accepts missing values. In JSON, a missing value is null. In a tensor, it is NaN (FP32, FP64),
+    /// <see cref="long.MinValue"/> (INT64) or an empty string (BYTES). Other datatypes and outputs never allow missing values.
     /// </summary>
     [Id(3)]
     public bool AllowsMissing { get; init; }
@@ -28,7 +28,7 @@ public sealed record TensorSignature
     [Id(4)]
     public string? Column { get; init; }
 
-    /// <summary>For a model trained in OrleansMl: the type of the input's column, which determines how strings, files and JSON are parsed; null uses the datatype.</summary>
+    /// <summary>For a model trained in OrleansMl: the type of the input's column, which determines how values in strings, files and JSON are parsed. If null, the tensor's datatype determines the parsing.</summary>
     [Id(5)]
     public Datasets.ColumnKind? Kind { get; init; }
 
@@ -38,12 +38,13 @@ public sealed record TensorSignature
 
     /// <summary>
     /// For an imported model: the names of the dimensions of <see cref="Shape"/>, empty for unnamed ones. Dimensions with the same name must have the same
-    /// length in a request. Null for a model trained in OrleansMl, whose first dimension is always the rows, or imported by a release that did not read the names.
+    /// length in a request. Null for a model trained in OrleansMl, where the first dimension is always the batch dimension.
+    /// Also null if the model was imported by an older release that did not read dimension names.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<string>? Dimensions { get; init; }
 
-    /// <summary>Whether the model file declares no shape, so that any rank is allowed. <see cref="Shape"/> is then empty, as it is for a scalar.</summary>
+    /// <summary>Whether the model file declares no shape, so that any rank is allowed. <see cref="Shape"/> is empty both for a tensor of any rank and for a scalar.</summary>
     [Id(8)]
     public bool AnyRank { get; init; }
 
@@ -51,13 +52,13 @@ public sealed record TensorSignature
     [Id(9)]
     public bool Optional { get; init; }
 
-    /// <summary>For an input that was trained on a feature: the feature to look up when a request contains only the entity keys.</summary>
+    /// <summary>The feature store feature that supplied this input in training. The server looks the feature up when a request contains only the entity keys.</summary>
     [Id(10)]
     public Datasets.FeatureOrigin? Feature { get; init; }
 
     /// <summary>
-    /// For an input whose column had no missing values in training: the value that replaces a missing one when a file or a dataset is scored,
-    /// written as in a CSV file. Null: nothing is imputed.
+    /// The value that is imputed for a missing value when a file or a dataset is scored, formatted as in a CSV file. Only inputs that had
+    /// no missing values in training have an imputed value. Null if nothing is imputed.
     /// </summary>
     [Id(11)]
     public string? ImputedValue { get; init; }
@@ -74,7 +75,7 @@ public sealed record TensorSignature
     [Id(30)]
     public IReadOnlyList<string>? Columns { get; init; }
 
-    /// <summary>For an imported input of shape [N, k] that allows missing values: the positions, from 0, of the columns that do not. Null if all do.</summary>
+    /// <summary>The zero-based positions of the columns that must have a value, for an imported input of shape [N, k] that otherwise allows missing values. Null if every column may be missing.</summary>
     [Id(31)]
     public IReadOnlyList<int>? RequiredColumns { get; init; }
 }

@@ -15,7 +15,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>How much better it must be.</summary>
     [Key(
-        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'not_worse', the version must be better overall and not worse on any slice. If set to 'any', no comparison is required."
+        "The comparison result required for promotion. If set to 'better', the version must be significantly better overall and on every slice. If set to 'not_worse', the version must be significantly better overall and not significantly worse on any slice. If set to 'any', no comparison is required."
     )]
     [Words("better", "not_worse", "any")]
     public PromotionRequirement If { get; init; }
@@ -30,7 +30,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Whether the alias may only move to a newer, compatible version.</summary>
     [Key(
-        "Leave the alias where it is if it points to a newer version, or if the version's inputs or outputs would break the alias's callers. Rules on a report fail if more than three newer versions exist."
+        "Promote the version only if it is newer than the alias's current version and compatible with existing callers. If more than three newer versions exist, no model report is computed, so rules that need a report fail."
     )]
     public bool ForwardOnly { get; init; }
 

@@ -53,7 +53,7 @@ public static class TrackingRules
                 throw Invalid(
                     path,
                     $"\"{key}\"",
-                    "Names may be treated as files, so a name cannot begin with '..', and no part between slashes can be empty, '.' or '..'."
+                    "Names may be used as file paths, so a name cannot begin with '..'. A path segment between slashes cannot be empty, '.' or '..'."
                 );
         }
     }

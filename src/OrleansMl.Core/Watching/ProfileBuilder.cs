@@ -162,7 +162,7 @@ public static class ProfileBuilder
         var (column, statistics) = known;
         if (isOutput && columns.IsTrainedHere)
             problems.Add(
-                $"Output '{tensor.Name}' is compared with the true values of '{column.Name}' to measure drift, because this model version has no stored predictions for the reference dataset. Some drift may be reported even if the data has not changed."
+                $"This model version has no stored predictions for the reference dataset, so the drift of output '{tensor.Name}' is measured against the true values of '{column.Name}'. Some drift may be reported even if the data has not changed."
             );
         var rows = statistics.Count + statistics.Missing;
         feature = feature with

@@ -58,7 +58,7 @@ internal static class HistoryEndpoints
 
         if (scope == HistoryScope.Cluster)
             throw RequestException.Invalid(
-                $"name: the scope cluster has no names, got '{name}'. Add a scope, such as scope=model."
+                $"name: a name cannot be used with the default scope, 'cluster', got '{name}'. Add a scope, such as scope=model."
             );
 
         QueryReading.Name(name, "name");

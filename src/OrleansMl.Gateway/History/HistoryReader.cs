@@ -196,7 +196,7 @@ internal sealed class HistoryReader(
 
         var limit = options.Value.MaxSubjects;
         return await store.CountAsync(scope, CancellationToken.None) >= limit
-            ? $"Nothing was recorded, and the history has reached its limit of {limit:N0} names. Raise {HistoryOptions.Section}:{nameof(HistoryOptions.MaxSubjects)}."
+            ? $"No metrics were recorded, possibly because the history has reached its limit of {limit:N0} models, silos or projects. Raise {HistoryOptions.Section}:{nameof(HistoryOptions.MaxSubjects)}."
             : null;
     }
 

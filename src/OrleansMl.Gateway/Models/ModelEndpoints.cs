@@ -48,7 +48,7 @@ internal static class ModelEndpoints
         models
             .MapGet("/{model}/history", ReadHistoryAsync)
             .WithSummary(
-                "Show the scores of a model's versions on the rows that each dataset version added"
+                "Show how each version of a model scores on older and newer data"
             )
             .TakesQuery(
                 "limit",
@@ -113,7 +113,7 @@ internal static class ModelEndpoints
             .Needs(Permission.Operate, ModelScope.Route)
             .NotAudited()
             .WithSummary(
-                "Score the sample of an import without registering the model; takes the import's parts and options"
+                "Test an ONNX file on sample rows without registering it; the request has the same format as an import"
             )
             .Accepts<Stream>("multipart/form-data", "*/*")
             .Produces<PredictionResponse>();

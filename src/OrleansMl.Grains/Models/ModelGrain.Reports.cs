@@ -48,7 +48,7 @@ internal sealed partial class ModelGrain
                 Promoted = false,
                 Previous = previous,
                 Reason =
-                    $"{waiting} must wait for the version's report. A task computes it and then decides: oml work watch {task}",
+                    $"{waiting} cannot be checked until the version's report is ready. A task will compute the report and then decide on the promotion. To follow the task, run: oml work watch {task}",
             },
             new DeferredPromotion
             {

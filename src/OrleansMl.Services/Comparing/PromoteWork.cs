@@ -276,7 +276,7 @@ public sealed class PromoteWork(
                 Alias = ask.Alias,
                 Promoted = false,
                 Reason =
-                    $"version {latest} was registered before the report on {id} was started, so the rules were not applied",
+                    $"the report on {id} was skipped because the newer version {latest} already exists, so the promotion rules could not be checked",
             };
 
         List<string> problems = [];

@@ -17,7 +17,7 @@ public enum CanaryPhase
     /// <summary>The new version has the alias, and the promotion is final.</summary>
     Promoted = 3,
 
-    /// <summary>The new version breached a threshold after receiving the alias, which is about to move back.</summary>
+    /// <summary>The new version breached a threshold after its promotion. The alias is about to move back to the old version.</summary>
     RollingBack = 4,
 
     /// <summary>The old version serves all requests again.</summary>

@@ -67,7 +67,7 @@ public sealed record CanaryPolicy
     [Range(0, double.PositiveInfinity)]
     public double? MaxQualityDrop { get; init; }
 
-    /// <summary>The minimum number of outcomes per version before the two are compared. With <see cref="MaxQualityDrop"/>, no step ends until it is reached.</summary>
+    /// <summary>The number of outcomes that each version needs before their mean outcomes are compared. If <see cref="MaxQualityDrop"/> is set, a step waits for this many outcomes, up to <see cref="MaxWaitSeconds"/>.</summary>
     /// <value>The default is 100; from 1 to 1,000,000,000.</value>
     [Id(10)]
     [Range(1, 1e9)]
@@ -80,8 +80,8 @@ public sealed record CanaryPolicy
     public double WatchSeconds { get; init; }
 
     /// <summary>
-    /// The maximum number of seconds that a step waits for requests and outcomes before it is evaluated on those received, even if there
-    /// are none. Null waits indefinitely.
+    /// The maximum number of seconds that a step waits for enough requests and outcomes. After this timeout, the step is evaluated on
+    /// the data received so far, even if there is none. Null waits indefinitely.
     /// </summary>
     /// <value>The default is null; from 0 to 2,592,000.</value>
     [Id(12)]

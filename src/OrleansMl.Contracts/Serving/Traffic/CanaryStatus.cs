@@ -17,7 +17,7 @@ public sealed record CanaryStatus
     [Id(2)]
     public required int Candidate { get; init; }
 
-    /// <summary>The current step, from 0; it stays at the last step.</summary>
+    /// <summary>The zero-based index of the current step. After a promotion, the value equals the number of steps.</summary>
     [Id(3)]
     public required int Step { get; init; }
 

@@ -13,7 +13,7 @@ public sealed record OutcomeReport
     [Id(1)]
     public PredictionId? Prediction { get; init; }
 
-    /// <summary>The version that made the prediction, if the prediction ID is unknown. The outcome then counts towards the current experiment.</summary>
+    /// <summary>The version that made the prediction, if the prediction ID is unknown. An outcome without a prediction ID counts towards the current experiment.</summary>
     [Id(2)]
     public int? Version { get; init; }
 

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// A shadow version, to which a fraction of the requests under the traffic policy is mirrored after the response is sent. The caller
-/// never waits for it or sees its results. Requests that cannot be queued are dropped and counted.
+/// Mirrors a fraction of the traffic policy's requests to a shadow version, after the caller has received the response. The caller
+/// never waits for the shadow version or sees its results. Requests that cannot be queued are dropped and counted.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ShadowPolicy")]

@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Which versions serve requests that specify no version: at most one of a fixed split, a canary or a bandit, and optionally a shadow
-/// version. Without any of them, the alias <c>champion</c> serves, or else the latest version. Changing this section starts a new
-/// experiment with its counters at zero.
+/// Routes the requests that specify no version. A policy can have a fixed split, a canary or a bandit, but only one of the three. A shadow
+/// version can be added to any policy. By default, requests go to the <c>champion</c>, or to the latest version if there is no champion.
+/// Changing this section starts a new experiment with its counters at zero.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficPolicy")]

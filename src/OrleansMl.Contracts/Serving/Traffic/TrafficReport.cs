@@ -9,15 +9,15 @@ public sealed record TrafficReport
     [Id(0)]
     public required string Source { get; init; }
 
-    /// <summary>The sequence number of the source's reports for this model, from 1. A repeated number is ignored.</summary>
+    /// <summary>The sequence number of the source's reports for this model, from 1. A report with a sequence number that was already received is ignored.</summary>
     [Id(1)]
     public required long Sequence { get; init; }
 
-    /// <summary>The experiment of the counters, identified by the serving policy revision that started it.</summary>
+    /// <summary>The traffic experiment that the counters belong to. An experiment's number is the revision of the serving policy that started it.</summary>
     [Id(2)]
     public required long Experiment { get; init; }
 
-    /// <summary>The canary step of the counters; 0 if there is no canary.</summary>
+    /// <summary>The canary step during which the requests were counted; 0 if there is no canary.</summary>
     [Id(3)]
     public int Step { get; init; }
 

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.TrafficRouting")]
 public sealed record TrafficRouting
 {
-    /// <summary>The experiment, identified by the serving policy revision that started it.</summary>
+    /// <summary>The traffic experiment. An experiment's number is the revision of the serving policy that started it.</summary>
     [Id(0)]
     public required long Experiment { get; init; }
 

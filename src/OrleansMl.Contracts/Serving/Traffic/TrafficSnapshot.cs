@@ -9,7 +9,7 @@ public sealed record TrafficSnapshot
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The experiment, identified by the serving policy revision that started it; 0 if there has never been one.</summary>
+    /// <summary>The traffic experiment; 0 if the model has never had one. An experiment's number is the revision of the serving policy that started it.</summary>
     [Id(1)]
     public required long Experiment { get; init; }
 

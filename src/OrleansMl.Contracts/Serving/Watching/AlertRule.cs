@@ -33,8 +33,8 @@ public sealed record AlertRule
     public int Windows { get; init; } = 1;
 
     /// <summary>
-    /// The number of consecutive measurements, one per closed window, that must breach the threshold to raise the alert, 1 to 96. One
-    /// measurement within the threshold clears it.
+    /// How many consecutive measurements must breach the threshold before the alert is raised, 1 to 96. A measurement is taken whenever
+    /// a window closes. A single measurement within the threshold clears the alert.
     /// </summary>
     /// <value>The default is 1.</value>
     [Id(6)]
@@ -48,8 +48,8 @@ public sealed record AlertRule
     public long MinimumSamples { get; init; } = 200;
 
     /// <summary>
-    /// For quality metrics, an alias or version number whose value over the same windows is subtracted, so that the threshold applies to
-    /// the difference. Null uses the metric itself.
+    /// The alias or number of a version to compare with, for quality metrics only. The threshold then applies to each version's metric
+    /// minus the baseline's metric over the same windows. If null, the threshold applies to the metric itself.
     /// </summary>
     [Id(8)]
     public string? Baseline { get; init; }

@@ -17,7 +17,7 @@ public sealed record FeatureCounts
     [Id(2)]
     public long Missing { get; init; }
 
-    /// <summary>The sum of the values. This and the following members apply only to numeric values.</summary>
+    /// <summary>The sum of the values. The sum, sum of squares, minimum and maximum apply only to numeric values.</summary>
     [Id(3)]
     public double Sum { get; init; }
 

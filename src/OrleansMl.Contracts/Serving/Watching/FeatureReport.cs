@@ -21,7 +21,7 @@ public sealed record FeatureReport
     [Id(3)]
     public long Missing { get; init; }
 
-    /// <summary>The mean of the values. This and the next three members apply only to numeric values.</summary>
+    /// <summary>The mean of the values. The mean, standard deviation, minimum and maximum apply only to numeric values.</summary>
     [Id(4)]
     public double? Mean { get; init; }
 

@@ -9,11 +9,11 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [GrainResource(ResourceKind.Model)]
 public interface IModelWatchGrain : IGrainWithStringKey
 {
-    /// <summary>Accepts a silo's counts. They stay in memory until their window closes and are then written with the alerts that they raise or clear.</summary>
+    /// <summary>Accepts a silo's counts. The counts stay in memory until their time window closes. The counts and any alert changes are then stored together.</summary>
     [Alias("Report")]
     Task<WatchReceipt> ReportAsync(WatchReport report, CancellationToken cancellationToken);
 
-    /// <summary>Signals that outcomes were joined with predictions. Their window is evaluated when it closes.</summary>
+    /// <summary>Signals that outcomes were joined with predictions. Quality alerts are checked when the current time window closes.</summary>
     [AlwaysInterleave]
     [Alias("Outcomes")]
     Task OutcomesAsync(CancellationToken cancellationToken);

@@ -10,7 +10,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.OutOfDistributionPolicy")]
 public sealed record OutOfDistributionPolicy
 {
-    /// <summary>The fraction of normal rows that are flagged, 0.001 to 0.2. The distance threshold is calibrated to it on held-out rows.</summary>
+    /// <summary>The fraction of normal rows that are flagged, 0.001 to 0.2. The distance threshold is chosen so that this fraction of held-out rows exceeds it.</summary>
     /// <value>The default is 0.01.</value>
     [Id(0)]
     [Range(0.001, 0.2)]

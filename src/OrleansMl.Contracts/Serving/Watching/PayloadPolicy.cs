@@ -38,13 +38,13 @@ public sealed record PayloadPolicy
     [Range(1, 86_400)]
     public int FlushSeconds { get; init; } = 300;
 
-    /// <summary>The maximum size of the buffered tensors per silo, 64 KiB to 1 GiB. Beyond it, requests are not logged and are counted as dropped.</summary>
+    /// <summary>The maximum size of the buffered tensors per silo, 64 KiB to 1 GiB. While the buffer is full, requests are not logged and are counted as dropped.</summary>
     /// <value>The default is 32 MiB.</value>
     [Id(6)]
     [Range(64 << 10, 1 << 30)]
     public long MaxBufferedBytes { get; init; } = 32L << 20;
 
-    /// <summary>The number of rows after which the dataset restarts with only the latest shard, 1 to 100,000,000.</summary>
+    /// <summary>The maximum number of rows in the dataset, 1 to 100,000,000. At this limit, the next dataset version keeps only the newest shard.</summary>
     /// <value>The default is 1,000,000.</value>
     [Id(7)]
     [Range(1, 100_000_000)]

@@ -10,7 +10,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.QualityPolicy")]
 public sealed record QualityPolicy
 {
-    /// <summary>The fraction of predictions that is stored, above 0 and at most 1, sampled by a hash of the prediction ID. Outcomes of other predictions count as unknown.</summary>
+    /// <summary>The fraction of predictions that is stored, above 0 and at most 1, sampled by a hash of the prediction ID. An outcome for a prediction that was not stored counts as unknown.</summary>
     /// <value>The default is 1.</value>
     [Id(0)]
     [Range(0, 1, Above = true)]
@@ -29,7 +29,7 @@ public sealed record QualityPolicy
     public int KeptWindows { get; init; } = 48;
 
     /// <summary>
-    /// The maximum number of stored prediction rows, 1 to 100,000,000. Beyond it, the oldest are deleted, whether joined or not. Rows
+    /// The maximum number of stored prediction rows, 1 to 100,000,000. Above this limit, the oldest rows are deleted, even if their ground truth has not arrived. Rows
     /// older than the traffic section's <c>feedbackWindowSeconds</c> are also deleted.
     /// </summary>
     /// <value>The default is 1,000,000.</value>

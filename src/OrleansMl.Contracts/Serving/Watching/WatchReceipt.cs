@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.WatchReceipt")]
 public sealed record WatchReceipt
 {
-    /// <summary>Windows up to this number are durable or too late: they need not be reported again.</summary>
+    /// <summary>The number of the last time window that accepts no more counts. The silo can stop reporting this window and earlier ones.</summary>
     [Id(0)]
     public required long DurableThrough { get; init; }
 
-    /// <summary>Whether the report was counted. If not, its profile is not the model's current one and its counts must be discarded.</summary>
+    /// <summary>Whether the report was counted. False means that the report used an outdated monitoring profile, so the silo must discard its counts.</summary>
     [Id(1)]
     public required bool Taken { get; init; }
 }

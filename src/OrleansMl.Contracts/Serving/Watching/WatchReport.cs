@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>One silo's counts for one model version. It holds the complete counts of all windows that are not yet durable, so repeating it has no effect.</summary>
+/// <summary>One silo's counts for one model version. A report holds running totals for every time window that is not yet stored, so sending a report twice counts nothing twice.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReport")]
 public sealed record WatchReport
 {
-    /// <summary>The reporting silo incarnation; counts start at 0 after a restart.</summary>
+    /// <summary>The silo process that sends the report. A restarted silo has a new identity, and its counts start at 0.</summary>
     [Id(0)]
     public required string Reporter { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record WatchReport
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The profile used for counting. Reports with a different profile are rejected.</summary>
+    /// <summary>The key of the monitoring profile (the bins and window length) that the silo used. A report is rejected if its profile is not the model's current one.</summary>
     [Id(2)]
     public required string Profile { get; init; }
 
@@ -29,7 +29,7 @@ public sealed record WatchReport
     [Id(5)]
     public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
 
-    /// <summary>What the silo's detector of such rows cannot do.</summary>
+    /// <summary>Warnings from the silo's out-of-distribution detector, such as inputs that it ignores.</summary>
     [Id(6)]
     public IReadOnlyList<string>? Problems { get; init; }
 }

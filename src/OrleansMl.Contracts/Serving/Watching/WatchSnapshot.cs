@@ -17,7 +17,7 @@ public sealed record WatchSnapshot
     [Id(2)]
     public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
 
-    /// <summary>The prediction quality by version, newest first, and then by the reference that callers specified.</summary>
+    /// <summary>The prediction quality of each version, newest first. Further entries group the same predictions by the alias or version that the requests specified.</summary>
     [Id(3)]
     public IReadOnlyList<WatchedQuality> Quality { get; init; } = [];
 }

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.WatchedQuality")]
 public sealed record WatchedQuality
 {
-    /// <summary>The version; null for any version to which the alias pointed.</summary>
+    /// <summary>The version; null if this entry groups predictions by <see cref="Reference"/> instead.</summary>
     [Id(0)]
     public int? Version { get; init; }
 
-    /// <summary>The alias, number or <c>latest</c> that callers specified; empty if they specified none, and null for all of the version's predictions.</summary>
+    /// <summary>The alias, version number or <c>latest</c> that the requests specified; empty for requests that specified none. Null if this entry groups predictions by <see cref="Version"/> instead.</summary>
     [Id(1)]
     public string? Reference { get; init; }
 

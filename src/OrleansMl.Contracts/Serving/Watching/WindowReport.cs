@@ -33,7 +33,7 @@ public sealed record WindowReport
     [Id(6)]
     public long? OutOfDistribution { get; init; }
 
-    /// <summary>The same as a fraction of the measured rows, 0 to 1.</summary>
+    /// <summary>The fraction of measured rows that are far from the reference data, 0 to 1.</summary>
     [Id(7)]
     public double? OutOfDistributionShare { get; init; }
 }

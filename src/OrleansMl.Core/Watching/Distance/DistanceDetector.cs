@@ -131,7 +131,7 @@ public sealed class DistanceDetector
         var beyond = (int)((distances.Count + 1) * plan.FalsePositiveRate);
         if (beyond == 0)
             _problems.Add(
-                $"Only {distances.Count} held-out rows calibrate the out-of-distribution threshold, so expect about {100.0 / (distances.Count + 1):0.#}% of normal rows to be flagged instead of {100 * plan.FalsePositiveRate:0.#}%."
+                $"The out-of-distribution threshold was calibrated on only {distances.Count} held-out rows. Expect about {100.0 / (distances.Count + 1):0.#}% of normal rows to be flagged instead of {100 * plan.FalsePositiveRate:0.#}%."
             );
         return Math.Max(SmallestThreshold, distances[^Math.Max(1, beyond)]);
     }

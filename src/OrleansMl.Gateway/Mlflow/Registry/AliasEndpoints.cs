@@ -84,7 +84,7 @@ internal static class AliasEndpoints
             alias,
             version.Version,
             alias == PromotionPolicy.ChampionAlias
-                ? "To only load it in Python, give it another alias."
+                ? "If you only want to load this version in Python, give it a different alias."
                 : "To stop serving the alias, delete it first."
         );
         if (model.State.IsServable(version.Version))
