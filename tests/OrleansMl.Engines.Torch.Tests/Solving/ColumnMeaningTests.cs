@@ -131,7 +131,7 @@ public sealed class ColumnMeaningTests : IDisposable
         static float[] MissingEmbedding(TrainingOutcome outcome) =>
             SafetensorsFile
                 .Read(outcome.WeightsPath)
-                .Get("inputs.plan.0.weight")
+                .Get("inputs.plan.encoder.0.weight")
                 .AsSingles()
                 .ToArray()[..2];
     }

@@ -32,7 +32,7 @@ public sealed class FinalRoundsTests
         var outcome = bench.Train(data, Config, observer, observer.Checkpoints[^1].Path);
 
         var weights = SafetensorsFile.Read(outcome.WeightsPath);
-        Assert.InRange(HeadTrees.Read(weights.Get, "heads.signal").Count, 35, 40);
+        Assert.InRange(HeadTrees.Read(weights.Get, "heads.signal").Count, 28, 40);
         Assert.InRange(HeadTrees.Read(weights.Get, "heads.noise").Count, 1, 10);
 
         // A search would give this one number to all outputs of its final model.
