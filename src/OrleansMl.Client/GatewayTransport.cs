@@ -302,7 +302,10 @@ internal sealed class GatewayTransport : IDisposable
             { Result.StatusCode: HttpStatusCode.InsufficientStorage } => !state.Asked.Contains(
                 _endpoints.Current
             ),
-            // A server that asks for more patience than the call has is believed at once.
+            // A silo's long Retry-After says nothing about the other silos.
+            { Result.StatusCode: HttpStatusCode.ServiceUnavailable }
+                when !state.Asked.Contains(_endpoints.Current) => true,
+            // Fail immediately if the requested delay exceeds the call's timeout.
             { Result: { } response } => GatewayFailure.IsTransient(response.StatusCode)
                 && !(RetryAfter(response) > _options.Timeout),
             _ => false,

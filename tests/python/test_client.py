@@ -300,6 +300,18 @@ def test_an_append_whose_response_is_lost_happens_once(silo, client, proxy):
     assert client.get_dataset(name).rows == 100
 
 
+def test_a_gateway_with_a_long_retry_after_is_skipped(silo, client, proxy):
+    def reject(request):
+        request.rfile.read(int(request.headers["Content-Length"]))
+        request.send_response(503)
+        request.send_header("Retry-After", "120")
+        request.end_headers()
+
+    both = orleansml.Client(f"{proxy(reject)},{silo.url}", silo.key)
+
+    assert both.import_dataset(unique("failover"), pd.DataFrame({"x": range(50)})).rows == 50
+
+
 def test_a_redirect_is_not_followed_with_the_key(silo, proxy):
     def redirect(request):
         request.rfile.read(int(request.headers["Content-Length"]))

@@ -119,6 +119,9 @@ class Transport:
                     error = _error_of(rejected, url)
                 asked = rejected.headers.get("Retry-After", "")
                 delay = max(delay, int(asked)) if asked.isdecimal() else delay
+                if rejected.code == 503 and delay > 2 * _LONGEST_DELAY and attempt + 1 < len(urls):
+                    # A silo's long Retry-After says nothing about the other silos.
+                    delay = 0.0
                 is_transient = rejected.code in _TRANSIENT and delay <= 2 * _LONGEST_DELAY
             except (urllib.error.URLError, ConnectionError, TimeoutError, http.client.HTTPException) as broken:
                 reason = getattr(broken, "reason", broken)

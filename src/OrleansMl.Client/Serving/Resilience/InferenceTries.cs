@@ -257,14 +257,17 @@ internal sealed partial class InferenceTries
             : Timeout.InfiniteTimeSpan;
     }
 
-    private static bool IsWorthRepeating(Exception? exception, InferenceCall call) =>
+    private bool IsWorthRepeating(Exception? exception, InferenceCall call) =>
         exception switch
         {
             // It never left.
             BrokenCircuitException e => !(e.RetryAfter >= call.Remaining),
             TimeoutRejectedException => call.IsRepeatable,
-            // A cluster that asks for more patience than the call has is believed at once.
-            OrleansMlException e when e.RetryAfter >= call.Remaining => false,
+            // The requested delay would pass the deadline, so only another silo can still serve the call.
+            OrleansMlException e when e.RetryAfter >= call.Remaining => e.Failure
+                == CallFailure.Away
+                && call.IsRepeatable
+                && _healths.HasOther(_endpoints.Begin(), call.Asked),
             OrleansMlException e => e.Failure switch
             {
                 CallFailure.NotSent or CallFailure.Busy => true,
