@@ -17,6 +17,9 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
     private const int Lowest = 100;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
 
+    // All pauses together are much shorter, so a version that is unavailable for longer is not retried.
+    private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(1);
+
     /// <summary>Work that blocks or loops over tensors, on a thread of its own.</summary>
     public static Task<T> OffPoolAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(
@@ -81,12 +84,15 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                 );
                 return response.Outputs;
             }
-            catch (Exception error)
-                when (error is OverloadedException or UnavailableException && attempt < MaxTries)
+            catch (Exception error) when (IsTransient(error) && attempt < MaxTries)
             {
                 await Task.Delay(pause, time, cancellationToken);
                 pause *= 2;
             }
         }
     }
+
+    private static bool IsTransient(Exception error) =>
+        error is OverloadedException
+        || (error is UnavailableException away && !(away.RetryAfter > LongestOutage));
 }

@@ -27,6 +27,9 @@ internal sealed partial class ModelLoader(
     IInferenceEngine? engine = null
 ) : IDisposable
 {
+    // Longer than the clients' default timeout, so that they report the error instead of waiting for a file that needs an operator.
+    private static readonly TimeSpan MissingFileRetryAfter = TimeSpan.FromMinutes(2);
+
     private readonly SemaphoreSlim _loads = new(options.Value.ConcurrentLoads);
 
     /// <summary>Loads a version.</summary>
@@ -34,7 +37,7 @@ internal sealed partial class ModelLoader(
     /// <param name="check">Told the memory that it will take, before its file is fetched; refuses what never fits.</param>
     /// <param name="reserve">Told the same when its turn has come; makes room.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
-    /// <exception cref="UnavailableException">It was unloaded by an operator.</exception>
+    /// <exception cref="UnavailableException">It was unloaded by an operator, or its file cannot be fetched.</exception>
     /// <exception cref="OrleansMessageRejectionException">Two silos that were asked about it went down.</exception>
     public async Task<LoadedModel> LoadAsync(
         ModelVersionId version,
@@ -141,6 +144,15 @@ internal sealed partial class ModelLoader(
         try
         {
             return await files.AcquireAsync(record.Onnx, deadline.Token);
+        }
+        catch (ArtifactNotFoundException e)
+        {
+            throw new UnavailableException(
+                $"The file of model version {record.Id} is missing on this silo. {e.Message} If the silos keep artifacts in local folders, set the same Storage:Artifacts:Peers:Secret on all silos, and make sure that the silo with the file is running. Otherwise, restore the file from a backup."
+            )
+            {
+                RetryAfter = MissingFileRetryAfter,
+            };
         }
         catch (OperationCanceledException e) when (deadline.IsCancellationRequested)
         {

@@ -266,6 +266,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                         throw CreateBackoffError(
                             version,
                             failed.Exception!.InnerException!,
+                            entry.Error,
                             entry.RetryAt - now
                         );
                     entry.Load = null;
@@ -291,6 +292,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
     private static Exception CreateBackoffError(
         ModelVersionId version,
         Exception error,
+        string reason,
         TimeSpan retryAfter
     )
     {
@@ -298,10 +300,13 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             return new NotFoundException(error.Message);
 
         return new UnavailableException(
-            $"Model version {version} could not be loaded: {error.Message} Loading can be retried in {retryAfter.TotalSeconds:0.#} s."
+            $"Model version {version} could not be loaded: {reason} Loading can be retried in {retryAfter.TotalSeconds:0.#} s."
         )
         {
-            RetryAfter = retryAfter,
+            RetryAfter =
+                error is UnavailableException { RetryAfter: { } asked } && asked > retryAfter
+                    ? asked
+                    : retryAfter,
         };
     }
 

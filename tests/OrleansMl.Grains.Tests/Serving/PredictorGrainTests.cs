@@ -2,9 +2,11 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Tests.Serving;
@@ -150,6 +152,32 @@ public sealed class PredictorGrainTests
         cluster.Time.Advance(TimeSpan.FromSeconds(1));
         await predictor.PredictAsync(TestModels.Request(1, 2), GrainCluster.Cancel);
         Assert.Single(cluster.Engine.Loads);
+    }
+
+    [Fact]
+    public async Task A_missing_model_file_is_reported_without_waiting_and_loads_once_it_is_there()
+    {
+        await using var cluster = await ServingAsync();
+        cluster.Engine.Late[TestModels.Artifact("onnx c1")] = Task.FromException(
+            new ArtifactNotFoundException("It is not in the local store.")
+        );
+        var calls = cluster.Inner.Silos[0].ServiceProvider.GetRequiredService<ScoringCalls>();
+        var version = new ModelVersionId("churn", 1);
+        var inputs = TestModels.Request(1, 2).Inputs;
+
+        // The clock stands still, so a retry would never start. The second call arrives during the backoff delay.
+        for (var i = 0; i < 2; i++)
+        {
+            var error = await Assert.ThrowsAsync<UnavailableException>(() =>
+                calls.CallAsync(version, inputs, GrainCluster.Cancel)
+            );
+            Assert.Contains("Peers:Secret", error.Message, StringComparison.Ordinal);
+            Assert.Equal(TimeSpan.FromMinutes(2), error.RetryAfter);
+        }
+
+        cluster.Engine.Late.Clear();
+        cluster.Time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Single(await calls.CallAsync(version, inputs, GrainCluster.Cancel));
     }
 
     [Fact]
