@@ -55,6 +55,7 @@ public sealed class DatasetScoring(
                 manifest.Shards[shard].Artifact,
                 (manifest.Shards.Take(shard).Sum(s => s.Rows), skip, take),
                 batchRows,
+                hasScored: chunks.Exists(done => done.Rows > 0),
                 cancellationToken
             ) with
             {
@@ -87,6 +88,7 @@ public sealed class DatasetScoring(
         ArtifactId shard,
         (long Before, long Skip, long Take) place,
         int batchRows,
+        bool hasScored,
         CancellationToken cancellationToken
     )
     {
@@ -115,7 +117,12 @@ public sealed class DatasetScoring(
                     notes = RowNotes.Join(notes, new JobNotes { Features = features });
                 foreach (var rows in parts)
                 {
-                    var answered = await calls.ScoreAsync(spec.Model, rows, cancellationToken);
+                    var answered = await calls.ScoreAsync(
+                        spec.Model,
+                        rows,
+                        hasScored || scored.Count > 0,
+                        cancellationToken
+                    );
                     notes = RowNotes.Join(notes, PredictionNotes.Of(answered, before, batch));
                     if (answered.Rows.Length > 0)
                         scored.Add(new ScoredRows(batch, answered.Rows, answered.Outputs));

@@ -43,6 +43,15 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         ModelVersionId model,
         InputRows rows,
         CancellationToken cancellationToken
+    ) => ScoreAsync(model, rows, hasScored: false, cancellationToken);
+
+    /// <summary>Scores rows of a table. If the model <paramref name="hasScored"/> earlier rows, it may reject all of these.</summary>
+    /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
+    public Task<PredictedBatch> ScoreAsync(
+        ModelVersionId model,
+        InputRows rows,
+        bool hasScored,
+        CancellationToken cancellationToken
     ) =>
         PredictedBatch.AskAsync(
             rows,
@@ -53,7 +62,8 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                     isJoined: true,
                     ReferenceEquals(inputs, rows.Tensors) ? rows.GetImputedInTensors() : null,
                     cancellationToken
-                )
+                ),
+            hasScored
         );
 
     private async Task<IReadOnlyList<InferenceTensor>> CallAsync(

@@ -215,6 +215,20 @@ public sealed class DatasetScoringTests : IDisposable
         Assert.Contains("'t' is 'text 0', expected true or false", none.Message);
     }
 
+    [Fact]
+    public async Task A_rejected_row_that_is_alone_in_its_batch_does_not_fail_the_job()
+    {
+        var manifest = await ImportAsync();
+        var report = new Report();
+        // Chunks of 51 rows are scored in batches of 50 and 1, and row 50 has this value.
+        _model.Refused = 350;
+
+        await RunAsync(Job(manifest, null, 51), manifest, report);
+
+        Assert.Equal((50L, 1L), (report.Chunks[0].Rows, report.Chunks[0].Unanswered));
+        Assert.Equal(999, report.Chunks.Sum(chunk => chunk.Rows));
+    }
+
     private async Task<DatasetManifest> ImportAsync()
     {
         _import.Options.MaxRowsPerShard = 300;

@@ -23,10 +23,12 @@ public sealed record PredictedBatch(
     /// <summary>Asks the model. Where it refuses a call for a value that only it knows to be wrong, the rows are parted until the bad ones are found.</summary>
     /// <param name="rows">The rows.</param>
     /// <param name="call">Runs the model.</param>
-    /// <exception cref="InvalidInputException">The model refuses every one of several rows: it isn't the rows.</exception>
+    /// <param name="hasScored">Whether the model has scored other rows of the same table, which shows that it fits the table.</param>
+    /// <exception cref="InvalidInputException">The model rejects every row, and has not scored any before.</exception>
     public static async Task<PredictedBatch> AskAsync(
         InputRows rows,
-        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> call
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> call,
+        bool hasScored = false
     )
     {
         ArgumentNullException.ThrowIfNull(rows);
@@ -46,19 +48,19 @@ public sealed record PredictedBatch(
                 Imputed = rows.Imputed,
             };
         }
-        catch (InvalidInputException error) when (rows.Rows.Length > 1)
+        catch (InvalidInputException error) when (hasScored || rows.Rows.Length > 1)
         {
             refusal = error;
         }
         var bad = new Dictionary<int, string>();
         await FindAsync(rows.Tensors, 0, rows.Rows.Length, call, bad);
-        if (bad.Count == rows.Rows.Length)
+        if (bad.Count == rows.Rows.Length && !hasScored)
             throw refusal;
         int[] good = [.. Enumerable.Range(0, rows.Rows.Length).Where(i => !bad.ContainsKey(i))];
         var answered = good.Select(i => rows.Rows[i]).ToHashSet();
         return new PredictedBatch(
             [.. good.Select(i => rows.Rows[i])],
-            await call(Take(rows.Tensors, good)),
+            good.Length == 0 ? [] : await call(Take(rows.Tensors, good)),
             [.. rows.Refused, .. bad.Select(b => new CellNote(rows.Rows[b.Key], "", b.Value))],
             [.. rows.Unseen.Where(note => answered.Contains(note.Row))]
         )
