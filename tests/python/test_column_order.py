@@ -4,6 +4,7 @@ import time
 import uuid
 
 import numpy as np
+import pandas as pd
 import pytest
 
 onnx = pytest.importorskip("onnx")
@@ -41,6 +42,14 @@ def predict(silo, name, row):
 
 def set_traffic(silo, model, **traffic):
     return silo.http("PUT", f"/api/v1/models/{model}/serving", {"policy": {"traffic": traffic}})
+
+
+def test_a_dataframe_that_is_matched_by_position_causes_a_warning(silo):
+    name = uuid.uuid4().hex[:8]
+    assert upload(silo, name, {"model.onnx": weighted_sum(["income", "age"]).SerializeToString()})[0] == 201
+
+    with pytest.warns(orleansml.DataWarning, match="no column names.*'age', 'income'"):
+        orleansml.Client(silo.url, silo.key).predict(f"converted-{name}", pd.DataFrame([ROW]))
 
 
 def test_they_cannot_share_traffic(silo, model):

@@ -23,6 +23,7 @@ OnError = Literal["raise", "coerce"]
 
 CHUNK_ROWS = 50_000
 _NOTES_SHOWN = 5
+_MATCHED_BY_POSITION = "The model has no column names"
 
 
 def predict(transport: Transport, name: str, reference: str | None, rows: Rows, errors: OnError) -> pd.DataFrame:
@@ -99,10 +100,13 @@ def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_row
     missing_features = 0
     for start in range(0, len(frame), chunk_rows):
         try:
-            lines, features = _score_table(transport, path, table.slice(start, chunk_rows))
+            lines, features, reading = _score_table(transport, path, table.slice(start, chunk_rows))
         except InvalidInputError as error:
             message = "\n".join([str(error), *(f"Not sent: {reason}" for reason in left_out)])
             raise InvalidInputError(message, error.code, error.status) from None
+        # Numbered columns are as positional as an array's, but named columns suggest that their order does not matter.
+        if start == 0 and reading.startswith(_MATCHED_BY_POSITION) and not isinstance(frame.columns, pd.RangeIndex):
+            warn(reading.partition("\n")[0], DataWarning)
         missing_features += features.get("missingRows", 0)
         yield from lines
 
@@ -110,13 +114,16 @@ def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_row
         warn(f"{missing_features:,} of {len(frame):,} row(s) have missing features.", DataWarning)
 
 
-def _score_table(transport: Transport, path: str, table: Any) -> tuple[list[Json], Json]:
-    def read(response: HTTPResponse) -> tuple[list[Json], Json]:
+def _score_table(transport: Transport, path: str, table: Any) -> tuple[list[Json], Json, str]:
+    """Returns the predictions, the summary of the feature lookup, and the notes on how the table was read."""
+
+    def read(response: HTTPResponse) -> tuple[list[Json], Json, str]:
         whole_lines = (json.loads(line) for line in response if line.endswith(b"\n"))
         lines = [line.get("prediction") or {"error": line["error"]} for line in whole_lines]
         if len(lines) != table.num_rows:
             raise IncompleteRead(b"")
-        return lines, json.loads(unquote(response.headers.get("X-Feature-Join", "{}")))
+        features = json.loads(unquote(response.headers.get("X-Feature-Join", "{}")))
+        return lines, features, unquote(response.headers.get("X-Table-Reading", ""))
 
     return transport.call(
         "POST",
