@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts;
 
-/// <summary>The JSON format of the contracts: camelCase, enums and ids as strings, nulls omitted. The gateway writes it; the client and grain storage read it.</summary>
+/// <summary>
+/// The JSON format of the contracts: camelCase, enums and ids as strings, nulls omitted. The gateway, the client and grain storage all use
+/// this format.
+/// </summary>
 public static class ContractsJson
 {
     /// <summary>The read-only serializer options.</summary>

@@ -20,7 +20,7 @@ public sealed class UnavailableException : Exception
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>Whether the call's explicit or default timeout left no time to start it.</summary>
+    /// <summary>Whether the call was not started because it could not have finished within its timeout.</summary>
     [Id(1)]
     public bool IsTimeout { get; init; }
 }

@@ -39,7 +39,7 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, 0x7FFFFFC7)]
     public long MaxInferenceBytes { get; set; } = 32L << 20;
 
-    /// <summary>Maximum bytes of any other JSON or YAML body, which is held in memory.</summary>
+    /// <summary>Maximum bytes of a JSON or YAML request body, unless a more specific limit applies. The body is held in memory.</summary>
     /// <value>The default is 4 MiB.</value>
     [Range(1, 0x7FFFFFC7)]
     public long MaxBodyBytes { get; set; } = 4L << 20;
@@ -54,7 +54,10 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxInstances { get; set; } = 10_000;
 
-    /// <summary>Maximum concurrent dataset and model imports in this process; each occupies a thread and a disk. Further imports are queued.</summary>
+    /// <summary>
+    /// Maximum concurrent dataset and model imports in this process; each import occupies a thread and writes to disk. Further imports are
+    /// queued.
+    /// </summary>
     /// <value>The default is 2.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentImports { get; set; } = 2;
@@ -90,8 +93,8 @@ public sealed class GatewayOptions : ICheckedOptions
     public string SpoolDirectory { get; set; } = "";
 
     /// <summary>
-    /// Bytes to keep free on the disk of <c>Gateway:SpoolDirectory</c>, for any artifacts and databases on that disk. An upload that would
-    /// leave less is rejected.
+    /// Bytes to keep free on the disk that holds <c>Gateway:SpoolDirectory</c>, so that uploads leave room for artifacts and the database.
+    /// An upload that would leave less free space is rejected.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(0, double.PositiveInfinity)]

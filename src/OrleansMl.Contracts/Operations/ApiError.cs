@@ -9,7 +9,9 @@ public sealed record ApiError
     /// <summary>A stable code, see docs/reference/http-api.md.</summary>
     public required string Code { get; init; }
 
-    /// <summary>A stable identifier that is more specific than the code, for errors that a program can act on; otherwise null.</summary>
+    /// <summary>
+    /// A stable identifier that is more specific than the error code. Null unless the error is one that a program can act on.
+    /// </summary>
     public string? Reason { get; init; }
 
     /// <summary>The errors in a training configuration, with their locations; null for other errors.</summary>

@@ -12,6 +12,6 @@ public sealed record CatalogPage
     /// <summary>The maximum number of items per page.</summary>
     public int Limit { get; init; }
 
-    /// <summary>The next page's offset; null on the last one.</summary>
+    /// <summary>The next page's offset; null on the last page.</summary>
     public int? Next { get; init; }
 }

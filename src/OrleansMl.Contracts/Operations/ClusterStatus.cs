@@ -37,7 +37,9 @@ public sealed record ClusterStatus
     [Id(7)]
     public required long ModelVersions { get; init; }
 
-    /// <summary>Whether an upgrade is open: silos of the previous release may still run, and nothing is written that they cannot read.</summary>
+    /// <summary>
+    /// Whether an upgrade is in progress. During an upgrade, the cluster writes only data that silos of the previous release can read.
+    /// </summary>
     [Id(8)]
     public bool Upgrading { get; init; }
 }

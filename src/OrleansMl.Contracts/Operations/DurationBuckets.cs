@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Operations;
 /// <summary>Logarithmically spaced bucket bounds for duration histograms, so that percentiles have the same relative accuracy for microseconds and minutes.</summary>
 public static class DurationBuckets
 {
-    /// <summary>The number of buckets per decade that keeps every percentile within 5%, even if all durations are equal.</summary>
+    /// <summary>
+    /// The default number of buckets per factor of ten. With this many buckets, estimated percentiles are off by at most 5%, even if all
+    /// durations are equal.
+    /// </summary>
     public const int PerDecade = 50;
 
     /// <summary>Returns the bounds between two powers of ten, both inclusive.</summary>

@@ -21,11 +21,11 @@ public sealed record SiloSnapshot
     [Id(3)]
     public IReadOnlyList<string> Roles { get; init; } = [];
 
-    /// <summary>Accelerators that its slots have.</summary>
+    /// <summary>The accelerators of the silo's compute slots, such as <c>cpu</c> or <c>cuda</c>.</summary>
     [Id(4)]
     public IReadOnlyList<string> Accelerators { get; init; } = [];
 
-    /// <summary>Memory of its machine.</summary>
+    /// <summary>The total memory of the silo's machine or container, in bytes.</summary>
     [Id(5)]
     public long MemoryBytes { get; init; }
 
@@ -34,7 +34,7 @@ public sealed record SiloSnapshot
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Where its gateway listens, when it has that role.</summary>
+    /// <summary>The URL of the silo's HTTP API; null if the silo does not have the role <c>gateway</c>.</summary>
     [Id(7)]
     public string? GatewayUrl { get; init; }
 

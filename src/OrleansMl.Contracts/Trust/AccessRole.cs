@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The roles that a key or token can grant. Each member lists its permissions; docs/operations/security.md has the table of routes.</summary>
+/// <summary>The roles that a key or token can grant. For the permission that each route requires, see docs/reference/http-api.md.</summary>
 public enum AccessRole
 {
     /// <summary><see cref="Permission.Read"/>.</summary>
@@ -12,12 +12,12 @@ public enum AccessRole
     /// <summary><see cref="Permission.Read"/>, <see cref="Permission.Predict"/> and <see cref="Permission.Train"/>.</summary>
     Trainer,
 
-    /// <summary>A trainer's permissions and <see cref="Permission.Operate"/>.</summary>
+    /// <summary>All permissions of the role <see cref="Trainer"/>, plus <see cref="Permission.Operate"/>.</summary>
     Operator,
 
     /// <summary>All permissions.</summary>
     Admin,
 
-    /// <summary>A trainer's permissions and <see cref="Permission.RunCode"/>.</summary>
+    /// <summary>All permissions of the role <see cref="Trainer"/>, plus <see cref="Permission.RunCode"/>.</summary>
     Developer,
 }

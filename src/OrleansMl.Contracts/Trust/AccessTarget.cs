@@ -3,15 +3,19 @@ namespace OrleansMl.Contracts.Trust;
 /// <summary>How an operation's project is determined.</summary>
 public enum AccessTarget
 {
-    /// <summary>The operation concerns the whole cluster. Once projects exist, it needs its permission in all of them.</summary>
+    /// <summary>
+    /// The operation concerns the whole cluster. If the cluster has projects, the caller needs the required permission in every project.
+    /// </summary>
     Cluster,
 
-    /// <summary>A route value or the grain's key names one resource, which is checked before the operation runs.</summary>
+    /// <summary>
+    /// The URL or the grain's key names one resource. The caller's access to that resource is checked before the operation runs.
+    /// </summary>
     Resource,
 
-    /// <summary>The operation finds the resources in its arguments and checks each of them.</summary>
+    /// <summary>The operation itself checks the caller's access to each resource that its arguments name.</summary>
     Checked,
 
-    /// <summary>The result includes only what the caller's projects may see.</summary>
+    /// <summary>The result is filtered to the resources that the caller may read.</summary>
     Filtered,
 }

@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>An API key change, as sent from the gateway to the cluster. The secret itself stays at the gateway.</summary>
+/// <summary>An API key change, as sent from the gateway to the cluster. The gateway sends only the digest of the key's secret.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyChange")]
 public sealed record ApiKeyChange
 {
-    /// <summary>An idempotency key chosen by the caller: repeating it has no effect.</summary>
+    /// <summary>An idempotency key chosen by the caller: a repeated request with the same value has no further effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 

@@ -17,7 +17,10 @@ public sealed record ApiKeyOutcome
     [Id(2)]
     public IReadOnlyList<string> Confirmed { get; init; } = [];
 
-    /// <summary>The silos that did not confirm in time. They reload the keys within the refresh interval; a silo that cannot reload them denies all keys of the ring once its copy is too old.</summary>
+    /// <summary>
+    /// The silos that did not confirm the change in time. These silos apply the change when they next reload the API keys. A silo that
+    /// cannot reload the keys for <c>KeyRing:StaleSeconds</c> rejects all stored API keys.
+    /// </summary>
     [Id(3)]
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 }

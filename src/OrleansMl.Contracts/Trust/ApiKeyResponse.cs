@@ -17,7 +17,7 @@ public sealed record ApiKeyResponse
     /// <summary>The silos that have not confirmed the change; see <see cref="WithinSeconds"/>.</summary>
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 
-    /// <summary>The number of seconds after which no unconfirmed silo can use the old keys.</summary>
+    /// <summary>The maximum number of seconds until the change also takes effect on the silos that have not confirmed it.</summary>
     public double WithinSeconds { get; init; }
 
     /// <summary>Converts from this type's earlier name.</summary>

@@ -9,11 +9,11 @@ public sealed record ApiKeyRing
     [Id(0)]
     public required long Revision { get; init; }
 
-    /// <summary>The keys, revoked and expired ones as well, oldest first.</summary>
+    /// <summary>All keys, including revoked and expired ones, oldest first.</summary>
     [Id(1)]
     public required IReadOnlyList<ApiKeyCredential> Keys { get; init; }
 
-    /// <summary>The projects; null if none was ever created or changed.</summary>
+    /// <summary>The cluster's projects; null if no project has ever been created or changed.</summary>
     [Id(2)]
     public IReadOnlyList<ProjectSnapshot>? Projects { get; init; }
 }

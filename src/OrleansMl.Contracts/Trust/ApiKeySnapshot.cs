@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ApiKeySnapshot")]
 public sealed record ApiKeySnapshot
 {
-    /// <summary>Its id, the eight characters after <c>oml_</c> in the key.</summary>
+    /// <summary>The key's id: the eight characters that follow the prefix <c>oml_</c>.</summary>
     [Id(0)]
     public required string Id { get; init; }
 
@@ -15,7 +15,9 @@ public sealed record ApiKeySnapshot
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>Its roles in the default project. <see cref="AccessRole.Admin"/> makes it a cluster administrator.</summary>
+    /// <summary>
+    /// The key's roles in the default project. A key with <see cref="AccessRole.Admin"/> in this list is a cluster administrator.
+    /// </summary>
     [Id(2)]
     public required IReadOnlyList<AccessRole> Roles { get; init; }
 
@@ -43,7 +45,7 @@ public sealed record ApiKeySnapshot
     [Id(8)]
     public DateTimeOffset? PreviousUntil { get; init; }
 
-    /// <summary>When it was revoked; null: it was not.</summary>
+    /// <summary>When the key was revoked; null if it has not been revoked.</summary>
     [Id(9)]
     public DateTimeOffset? RevokedAt { get; init; }
 
@@ -51,7 +53,7 @@ public sealed record ApiKeySnapshot
     [Id(10)]
     public LimitPolicy? Limits { get; init; }
 
-    /// <summary>Its roles by project, where <c>*</c> stands for all projects; null if it has none.</summary>
+    /// <summary>The key's roles by project, where <c>*</c> stands for all projects; null if the key has no project roles.</summary>
     [Id(11)]
     public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

@@ -3,7 +3,10 @@ namespace OrleansMl.Contracts.Trust;
 /// <summary>The outcome of an audited action.</summary>
 public enum AuditOutcome
 {
-    /// <summary>The action was requested; recorded before any change. Without a later record of the same request, the outcome is unknown.</summary>
+    /// <summary>
+    /// The action was requested. This record is written before anything changes. If the log has no later record for the same request, the
+    /// action's outcome is unknown.
+    /// </summary>
     Asked,
 
     /// <summary>The action completed.</summary>

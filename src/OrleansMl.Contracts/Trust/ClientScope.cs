@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>How a grain method authorizes a token that is limited to some models.</summary>
+/// <summary>How a grain method checks access for tokens that are restricted to specific models.</summary>
 public enum ClientScope
 {
-    /// <summary>The method may reveal information about any model, so a limited token is denied.</summary>
+    /// <summary>The method may reveal information about any model, so the token must have access to all models.</summary>
     All,
 
-    /// <summary>The grain's key names the model, alone or before <c>@</c>.</summary>
+    /// <summary>The token must have access to the model in the grain's key, which has the form <c>MODEL</c> or <c>MODEL@…</c>.</summary>
     Key,
 
-    /// <summary>The method does not concern a model, so a limited token may call it like any other token.</summary>
+    /// <summary>The method does not involve a model, so the token's model restrictions are ignored.</summary>
     None,
 
-    /// <summary>The grain determines the model and denies a limited token that does not include it.</summary>
+    /// <summary>The grain itself determines which model the call involves, and checks that the token has access to that model.</summary>
     Checked,
 }

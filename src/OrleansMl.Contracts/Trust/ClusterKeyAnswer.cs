@@ -9,6 +9,6 @@ public sealed record ClusterKeyAnswer
     /// <summary>The new key's id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>When the new key starts signing. Every silo has read it by then.</summary>
+    /// <summary>When the new key starts signing. By that time, every silo has loaded the new key.</summary>
     public required DateTimeOffset SignsFrom { get; init; }
 }

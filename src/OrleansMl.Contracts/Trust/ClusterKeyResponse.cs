@@ -8,7 +8,7 @@ public sealed record ClusterKeyResponse
     /// <summary>The new key's id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>When the new key starts signing. Every silo has read it by then.</summary>
+    /// <summary>When the new key starts signing. By that time, every silo has loaded the new key.</summary>
     public required DateTimeOffset SignsFrom { get; init; }
 
     /// <summary>Converts from this type's earlier name.</summary>

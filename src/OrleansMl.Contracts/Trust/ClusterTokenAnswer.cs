@@ -21,9 +21,12 @@ public sealed record ClusterTokenAnswer
     /// <summary>When it expires, by the cluster's clock.</summary>
     public required DateTimeOffset ExpiresAt { get; init; }
 
-    /// <summary>Seconds from now until it expires, for callers whose clock differs.</summary>
+    /// <summary>The number of seconds until the token expires. Use this value if your clock may differ from the cluster's.</summary>
     public required double ExpiresInSeconds { get; init; }
 
-    /// <summary>The token's permissions by project, in addition to <see cref="Permissions"/> in the default project; null if it has none.</summary>
+    /// <summary>
+    /// The token's permissions by project; null if the token has no project permissions. For the default project, see
+    /// <see cref="Permissions"/>.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Projects { get; init; }
 }

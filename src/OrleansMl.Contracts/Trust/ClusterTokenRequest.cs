@@ -9,7 +9,10 @@ public sealed record ClusterTokenRequest
     /// <summary>The requested models; <c>*</c> matches any characters. Default: all models that the caller may access.</summary>
     public IReadOnlyList<string>? Models { get; init; }
 
-    /// <summary>The token's lifetime in seconds, from 30 to the cluster's <c>ClusterTokens:LifetimeSeconds</c>, which is the default. It is shortened if the caller's key or token expires earlier.</summary>
+    /// <summary>
+    /// The token's lifetime in seconds, at least 30. The default and the maximum are both <c>ClusterTokens:LifetimeSeconds</c>. The new
+    /// token never outlives the API key or token that requested it.
+    /// </summary>
     public double? LifetimeSeconds { get; init; }
 
     /// <summary>The only project in which the token has permissions. Default: all of the caller's projects.</summary>

@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Trust;
 [AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method)]
 public sealed class GrainResourceAttribute : Attribute
 {
-    /// <summary>Declares that the grain's key, up to an <c>@</c>, is the name of a resource.</summary>
+    /// <summary>Declares that the grain's key is the name of a resource. Any suffix that begins with <c>@</c> is ignored.</summary>
     public GrainResourceAttribute(ResourceKind kind) =>
         (Target, Kind) = (AccessTarget.Resource, kind);
 
@@ -14,6 +14,6 @@ public sealed class GrainResourceAttribute : Attribute
     /// <summary>How the project is determined.</summary>
     public AccessTarget Target { get; }
 
-    /// <summary>The kind of resource that the key names, for <see cref="AccessTarget.Resource"/>.</summary>
+    /// <summary>The kind of resource that the grain's key names. Used only with <see cref="AccessTarget.Resource"/>.</summary>
     public ResourceKind Kind { get; }
 }

@@ -37,7 +37,10 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     [Alias("Limit")]
     Task<ApiKeyOutcome> LimitAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
-    /// <summary>Changes a project; durable when this returns. Projects are stored with the keys, so that silos see both in one revision.</summary>
+    /// <summary>
+    /// Changes a project; durable when this returns. Projects and API keys are stored together, so that silos always load a consistent
+    /// snapshot of both.
+    /// </summary>
     /// <exception cref="InvalidInputException">The name, quotas or share are invalid.</exception>
     /// <exception cref="NotFoundException">No such project or share.</exception>
     /// <exception cref="ConflictException">The project already exists, or the change would affect existing keys or shares.</exception>

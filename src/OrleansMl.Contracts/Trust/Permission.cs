@@ -1,10 +1,15 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The permissions that calls require and roles grant. Each route, and each grain method that clients may call, declares one of them.</summary>
+/// <summary>
+/// The permissions that roles grant. Every HTTP route declares the permission that it requires, as does every grain method that clients may
+/// call.
+/// </summary>
 [Flags]
 public enum Permission
 {
-    /// <summary>No permission: a route is open to everyone; a grain method is closed to every client.</summary>
+    /// <summary>
+    /// On an HTTP route, this value means that anyone may call the route. On a grain method, it means that no client may call the method.
+    /// </summary>
     None = 0,
 
     /// <summary>View datasets, runs, models, policies, status and metrics.</summary>

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ProjectChange")]
 public sealed record ProjectChange
 {
-    /// <summary>An idempotency key chosen by the caller: repeating it has no effect.</summary>
+    /// <summary>An idempotency key chosen by the caller: a repeated request with the same value has no further effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 

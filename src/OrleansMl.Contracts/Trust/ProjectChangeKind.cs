@@ -6,10 +6,10 @@ public enum ProjectChangeKind
     /// <summary>Creates the project.</summary>
     Create,
 
-    /// <summary>Replaces its quotas.</summary>
+    /// <summary>Replaces the project's quotas.</summary>
     SetQuotas,
 
-    /// <summary>Shares one of its resources.</summary>
+    /// <summary>Shares one of the project's resources with another project.</summary>
     Share,
 
     /// <summary>Revokes a share.</summary>

@@ -9,7 +9,9 @@ public sealed record ProjectChangeResult
     [Id(0)]
     public ProjectSnapshot? Project { get; init; }
 
-    /// <summary>The silos that did not confirm the change in time. They apply it when they next reload the keys.</summary>
+    /// <summary>
+    /// The silos that did not confirm the change in time. These silos apply the change when they next reload the API keys and projects.
+    /// </summary>
     [Id(1)]
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 }

@@ -1,11 +1,13 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>Read-only access to one resource for another project. A shared model can also be called.</summary>
+/// <summary>
+/// Gives another project read-only access to one resource. If the resource is a model, the other project may also request predictions.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ProjectShare")]
 public sealed record ProjectShare
 {
-    /// <summary>The resource's kind: a dataset, feature view, model or topic.</summary>
+    /// <summary>The resource's kind: a dataset, feature view, labeling, model or topic.</summary>
     [Id(0)]
     public required ResourceKind Kind { get; init; }
 

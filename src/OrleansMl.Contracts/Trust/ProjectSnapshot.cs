@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ProjectSnapshot")]
 public sealed record ProjectSnapshot
 {
-    /// <summary>The name of the project that owns all names without the prefix of another project.</summary>
+    /// <summary>The name of the default project, which owns every resource that belongs to no other project.</summary>
     public const string DefaultName = "default";
 
     /// <summary>The maximum length of a project's name, in characters.</summary>

@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.Trust;
 /// <summary>What a project uses.</summary>
 public sealed record ProjectUsage
 {
-    /// <summary>Slots and queued tasks.</summary>
+    /// <summary>The project's use of compute slots, and its number of queued tasks.</summary>
     public required ComputeUsage Compute { get; init; }
 
     /// <summary>The size of the project's stored artifacts, in bytes.</summary>

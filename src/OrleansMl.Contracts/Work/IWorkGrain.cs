@@ -22,7 +22,10 @@ public interface IWorkGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<WorkSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Waits until the task's revision differs from the one seen, or for about 15 seconds, and returns the task; null if it does not exist.</summary>
+    /// <summary>
+    /// Waits up to about 15 seconds for the task's revision to differ from <paramref name="seen"/>. Returns the task, or null if it does
+    /// not exist.
+    /// </summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read)]
     [Alias("Wait")]

@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Work;
 [Alias("oml.WorkNeeds")]
 public sealed record WorkNeeds
 {
-    /// <summary><c>cpu</c>, <c>cuda</c> or <c>auto</c> for the compute slots of training silos; null for the slots dedicated to the task's kind.</summary>
+    /// <summary>
+    /// The accelerator of the compute slot that the task runs in: <c>cpu</c>, <c>cuda</c> or <c>auto</c>. If null, the task takes no
+    /// compute slot and runs on any silo that has capacity for this kind of task.
+    /// </summary>
     [Id(0)]
     public string? Accelerator { get; init; }
 
@@ -18,11 +21,15 @@ public sealed record WorkNeeds
     [Id(2)]
     public int Slots { get; init; } = 1;
 
-    /// <summary>The only silo that has the task's resources, such as files; null for any silo.</summary>
+    /// <summary>
+    /// The silo on which the task must run, for example because only that silo has the task's files; null allows any silo.
+    /// </summary>
     [Id(3)]
     public string? Silo { get; init; }
 
-    /// <summary>The preferred silo, which has most of the task's resources. Any other silo may be used instead.</summary>
+    /// <summary>
+    /// The preferred silo, for example the one that already has most of the task's files. The task may still run on another silo.
+    /// </summary>
     [Id(4)]
     public string? NearSilo { get; init; }
 }

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>The phase of a task. <see cref="Succeeded"/> and later values are terminal. The numbers match <see cref="Training.TrainingRunPhase"/>.</summary>
+/// <summary>
+/// The phase of a task. The terminal phases are <see cref="Succeeded"/>, <see cref="Failed"/> and <see cref="Cancelled"/>. The numeric
+/// values are the same as in <see cref="Training.TrainingRunPhase"/>.
+/// </summary>
 [GenerateSerializer]
 [Alias("oml.WorkPhase")]
 public enum WorkPhase
@@ -8,7 +11,7 @@ public enum WorkPhase
     /// <summary>Waiting for a slot.</summary>
     Queued = 0,
 
-    /// <summary>An attempt holds a slot.</summary>
+    /// <summary>The task is running in a slot.</summary>
     Running = 1,
 
     /// <summary>Finished; the task's output is being registered.</summary>

@@ -33,7 +33,7 @@ public sealed record WorkSnapshot
     [Id(5)]
     public int Attempt { get; init; }
 
-    /// <summary>The newest attempts, oldest first.</summary>
+    /// <summary>The task's most recent attempts, in chronological order.</summary>
     [Id(6)]
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
@@ -91,7 +91,7 @@ public sealed record WorkSnapshot
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? FoundIn { get; init; }
 
-    /// <summary>The latest checkpoint from which the task would resume, as JSON specific to its kind; set only until there is a result.</summary>
+    /// <summary>The task's latest checkpoint, as JSON whose format depends on the kind of task. Null once the task has a result.</summary>
     [JsonIgnore]
     public string? Checkpoint
     {
@@ -99,22 +99,29 @@ public sealed record WorkSnapshot
         init => Reached = value;
     }
 
-    /// <summary>The latest checkpoint from which the task would resume, as JSON specific to its kind; set only until there is a result.</summary>
+    /// <summary>The task's latest checkpoint, as JSON whose format depends on the kind of task. Null once the task has a result.</summary>
     [Id(18)]
     [JsonConverter(typeof(RawJsonConverter))]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Reached { get; init; }
 
-    /// <summary>The reason why no slot can take the queued task; null if it is not queued or only waits for a slot to become free.</summary>
+    /// <summary>
+    /// The reason why no slot can run this queued task. Null if the task is not queued, or is just waiting for a free slot.
+    /// </summary>
     [Id(25)]
     public string? WaitingReason { get; init; }
 
-    /// <summary>The resource or file that the task works on, such as <c>deliveries@3</c>; null if its document names none.</summary>
+    /// <summary>
+    /// The resource or file that the task works on, such as <c>deliveries@3</c>; null if the task's definition does not name one.
+    /// </summary>
     [Id(26)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Subject { get; init; }
 
-    /// <summary>For a task that succeeded, the reason why a validation rejected its data, a promotion was declined or a flow's step was rejected; otherwise null.</summary>
+    /// <summary>
+    /// The reason for a negative result, such as data that failed validation, a model that was not promoted, or a rejected flow step. A
+    /// task with a negative result still counts as succeeded. Null for all other tasks.
+    /// </summary>
     [Id(27)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rejection { get; init; }

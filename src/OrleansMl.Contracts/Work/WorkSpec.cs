@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Work;
 [Alias("oml.WorkSpec")]
 public sealed record WorkSpec
 {
-    /// <summary>The highest priority; its negative is the lowest.</summary>
+    /// <summary>The highest allowed priority. Priorities range from -100 to 100.</summary>
     public const int MaxPriority = 100;
 
     /// <summary>The task's kind, which the silos must support.</summary>
@@ -26,7 +26,9 @@ public sealed record WorkSpec
     [Id(3)]
     public int Priority { get; init; }
 
-    /// <summary>The submitter. Among tasks of equal priority, the submitter with fewer slots is scheduled first.</summary>
+    /// <summary>
+    /// The submitter. If tasks have equal priority, the scheduler favors the submitter who currently occupies the fewest slots.
+    /// </summary>
     [Id(4)]
     public string SubmittedBy { get; init; } = "";
 
@@ -34,7 +36,7 @@ public sealed record WorkSpec
     [Id(5)]
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>The input artifacts. They are retained until the task ends, and afterwards only while something else references them.</summary>
+    /// <summary>The input artifacts. The task protects these artifacts from garbage collection until it ends.</summary>
     [Id(6)]
     public IReadOnlyList<ArtifactId> Inputs { get; init; } = [];
 

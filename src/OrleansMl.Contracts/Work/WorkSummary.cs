@@ -12,7 +12,10 @@ public sealed record WorkSummary
     /// <summary>The resource or file that the task works on, such as <c>deliveries@3</c>; null if it is not known.</summary>
     public string? Subject { get; init; }
 
-    /// <summary>Whether the task succeeded with a negative result; see <see cref="WorkSnapshot.Rejection"/>.</summary>
+    /// <summary>
+    /// Whether the task ran successfully but had a negative result, such as data that failed validation; see
+    /// <see cref="WorkSnapshot.Rejection"/>.
+    /// </summary>
     public bool IsRejected { get; init; }
 
     /// <summary>The task's phase.</summary>

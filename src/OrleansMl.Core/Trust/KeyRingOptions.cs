@@ -18,8 +18,8 @@ public sealed class KeyRingOptions : ICheckedOptions
     public double RefreshSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which a silo keeps using its cached API keys while it cannot reload them. After this time, requests with those keys get
-    /// 503, so that a revocation takes effect everywhere. 1 to 3,600, and more than <c>KeyRing:RefreshSeconds</c>.
+    /// Seconds for which a silo keeps using its cached API keys while it cannot reload them. After this time, the silo responds with 503
+    /// instead of trusting a cached key that may have been revoked. 1 to 3,600, and more than <c>KeyRing:RefreshSeconds</c>.
     /// </summary>
     /// <value>The default is 60: longer than a failover.</value>
     [Range(1, 3_600)]
@@ -31,7 +31,7 @@ public sealed class KeyRingOptions : ICheckedOptions
     public double ConfirmSeconds { get; set; } = 3;
 
     /// <summary>
-    /// Maximum API keys that are not revoked. Up to the same number of revoked keys is retained as a record. 1 to 10,000.
+    /// Maximum number of API keys, not counting revoked keys. The cluster also keeps a record of up to this many revoked keys. 1 to 10,000.
     /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 10_000)]

@@ -55,7 +55,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "accelerator",
-                "Run on a training silo's compute slot with this accelerator: auto, cpu or cuda. Default: a slot dedicated to this kind of task."
+                "Run on a training silo's compute slot with this accelerator: auto, cpu or cuda. By default, the task takes no compute slot and runs on any silo that has capacity for this kind of task."
             )
             .TakesQuery(
                 "again",
@@ -75,7 +75,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "seen",
-                "The last known revision; the request waits for a different one.",
+                "The last revision that you received. The server delays its response until the revision changes, or for about 15 seconds.",
                 JsonSchemaType.Integer
             );
         work.MapPost(

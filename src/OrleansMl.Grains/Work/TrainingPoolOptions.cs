@@ -26,8 +26,8 @@ public sealed class TrainingPoolOptions
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Time after a task is assigned during which its slot may still be reported as idle without losing the lease. Such a report may have
-    /// been sent just before the task started. Default 8 s.
+    /// Grace period for a newly assigned task. During this period, the task keeps its slot even if the silo reports the slot as idle. The
+    /// silo may have sent the idle report just before the task started. Default 8 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan IdleGrace { get; set; } = TimeSpan.FromSeconds(8);
@@ -37,13 +37,15 @@ public sealed class TrainingPoolOptions
     public TimeSpan CheckPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Interval between scans of the database for runs that are missing from the queue. This limits the delay of a run whose silo failed
-    /// after saving the run but before queuing it. Default 20 s.
+    /// Interval between scans of the database for runs that are missing from the queue. If a silo saves a run but fails before queuing it,
+    /// the next scan queues the run. Default 20 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Time for which both the slot and the run wait after an attempt failed to start. Default 3 s.</summary>
+    /// <summary>
+    /// Delay after an attempt fails to start. During this delay, the run is not retried and the slot gets no other task. Default 3 s.
+    /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan StartRetryDelay { get; set; } = TimeSpan.FromSeconds(3);
 }

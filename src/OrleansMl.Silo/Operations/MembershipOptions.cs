@@ -4,8 +4,8 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Silo.Operations;
 
 /// <summary>
-/// How quickly the cluster detects a failed silo. With the defaults, callers of a killed silo recover in about 5 s (up to 30 s with
-/// Orleans' own defaults); shorter times risk declaring a slow silo dead, which shuts that silo down.
+/// How quickly the cluster detects a failed silo. With the defaults, requests succeed again about 5 s after a silo is killed (Orleans' own
+/// defaults take up to 30 s). With shorter timeouts, a silo that is merely slow may be declared dead and shut down.
 /// </summary>
 internal sealed class MembershipOptions : ICheckedOptions
 {

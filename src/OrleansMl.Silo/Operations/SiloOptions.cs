@@ -32,8 +32,8 @@ internal sealed class SiloOptions
     public IReadOnlyList<string> Roles { get; set; } = SiloRoles.All;
 
     /// <summary>
-    /// The HTTP listen address. Every silo serves health checks, metrics and artifacts for other silos here; a silo with the role
-    /// <c>gateway</c> also serves the API. Port 0 picks a free port. Default <c>http://127.0.0.1:8080</c>.
+    /// The HTTP listen address. Every silo serves health checks and metrics at this address, and other silos download its artifacts from
+    /// it. A silo with the role <c>gateway</c> also serves the API. Port 0 picks a free port. Default <c>http://127.0.0.1:8080</c>.
     /// </summary>
     public string Url { get; set; } = "http://127.0.0.1:8080";
 

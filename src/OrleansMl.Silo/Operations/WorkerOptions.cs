@@ -17,8 +17,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public string? Path { get; set; }
 
     /// <summary>
-    /// Threads for tensor operations in a worker. Default 1: on a busy machine, more threads can slow a step a hundredfold, and
-    /// reproducibility depends on the thread count.
+    /// Threads for tensor operations in a worker. Default 1. On a busy machine, using more threads can make a training step 100 times
+    /// slower. Results are reproducible only with the same thread count.
     /// </summary>
     [Range(1, 1024)]
     public int Threads { get; set; } = 1;
@@ -45,8 +45,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double HeartbeatTimeoutSeconds { get; set; } = 15;
 
     /// <summary>
-    /// Seconds without engine activity (a step, metric point or checkpoint) after which a worker is considered hung despite its
-    /// heartbeats. Default 900, since loading a large dataset, a long evaluation and the export report no activity.
+    /// Seconds without engine activity (a step, metric point or checkpoint) after which a worker is considered hung despite its heartbeats.
+    /// Default 900, because a worker reports no activity while it loads a dataset, evaluates the model or exports it.
     /// </summary>
     public double StallTimeoutSeconds { get; set; } = 900;
 
@@ -54,8 +54,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double PingSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. With a larger value, such
-    /// a worker occupies its device longer with work that will be rejected.
+    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. With a larger value, a
+    /// worker that has lost its silo keeps its CPU or GPU busy for longer, and that work is discarded.
     /// </summary>
     public double PingTimeoutSeconds { get; set; } = 15;
 
@@ -72,8 +72,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double HandOverTimeoutSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Seconds for which a silo retries a run's progress report while the silo that manages the run, the database or the artifact store is
-    /// unavailable. Training continues meanwhile; after this time, the attempt fails. Default 900.
+    /// Seconds for which a silo retries a run's progress report during an outage of the database, the artifact store or the silo that
+    /// manages the run. Training continues meanwhile; after this time, the attempt fails. Default 900.
     /// </summary>
     [EarlierName("ReportPatienceSeconds")]
     public double ReportRetryTimeoutSeconds { get; set; } = 900;

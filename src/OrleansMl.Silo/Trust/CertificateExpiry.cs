@@ -16,7 +16,7 @@ internal static class CertificateExpiry
             "oml.certificate.expiry",
             Read,
             "s",
-            "Expiry time of the silo's certificate, in seconds since 1970, by use: http or cluster"
+            "Expiry time of each of the silo's certificates (http or cluster), in seconds since 1970"
         );
 
     /// <summary>Adds a certificate.</summary>

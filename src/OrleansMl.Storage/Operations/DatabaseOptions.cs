@@ -29,9 +29,9 @@ public sealed class DatabaseOptions
     public int OrleansRetrySeconds { get; set; } = 20;
 
     /// <summary>
-    /// Seconds after which PostgreSQL aborts an idle transaction. Without this timeout, a silo that is paused or disconnected during a
-    /// transaction would keep its row locks and block the attempt that takes over its run. A smaller value also aborts the transactions of
-    /// slow silos, which then retry. Default 10.
+    /// Seconds after which PostgreSQL aborts an idle transaction. This releases the row locks of a silo that froze or lost its connection,
+    /// so that another silo can take over its runs. If the value is too small, the transactions of slow but healthy silos are aborted too,
+    /// and must be retried. Default 10.
     /// </summary>
     [Range(1, 3_600)]
     public int IdleTransactionSeconds { get; set; } = 10;

@@ -6,6 +6,6 @@ public static class CertificateRoles
     /// <summary>A silo, which may join the cluster and act on its behalf.</summary>
     public const string Silo = "silo";
 
-    /// <summary>An app outside the silos: may connect to the port for clients, and call what its token allows.</summary>
+    /// <summary>An Orleans client, which may connect to a silo's client port and make the calls that its token permits.</summary>
     public const string Client = "client";
 }

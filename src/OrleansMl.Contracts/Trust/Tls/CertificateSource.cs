@@ -5,9 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
-/// A certificate with its private key, loaded from files and reloaded when they change. File contents are compared before a handshake, at
-/// most once a second, because mounted secrets change through symbolic links that file watchers and timestamps miss. If a file
-/// cannot be read, the last valid certificate stays in use. Thread-safe.
+/// A certificate with its private key, loaded from files and reloaded when they change. The files are checked for changes before each TLS
+/// handshake, at most once a second. The check compares file contents, because file watchers and timestamps miss updates to mounted
+/// secrets, which use symbolic links. If a file cannot be read, the last valid certificate stays in use. Thread-safe.
 /// </summary>
 public sealed class CertificateSource
 {
@@ -25,8 +25,8 @@ public sealed class CertificateSource
 
     /// <summary>Loads the certificate from its files.</summary>
     /// <param name="certificate">PEM (the certificate first, then intermediates) or PFX.</param>
-    /// <param name="key">The private key's PEM; null: it is in <paramref name="certificate"/>.</param>
-    /// <param name="password">For a PFX or an encrypted PEM key; null: none.</param>
+    /// <param name="key">The private key's PEM file; null if the key is in <paramref name="certificate"/>.</param>
+    /// <param name="password">The password of a PFX file or an encrypted PEM key; null if there is no password.</param>
     /// <param name="time">The clock.</param>
     /// <param name="onProblem">Called when a changed file is unusable, and after every successful reload.</param>
     /// <exception cref="InvalidInputException">The files cannot be read; the message names the file and the expected content.</exception>

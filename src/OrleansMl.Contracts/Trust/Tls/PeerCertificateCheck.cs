@@ -15,7 +15,10 @@ public sealed class PeerCertificateCheck
     private readonly string _authorityFile;
     private readonly TimeProvider _time;
 
-    /// <summary>Creates the check from the authority's PEM file, which is read on every check and may hold several certificates during a rotation.</summary>
+    /// <summary>
+    /// Creates a validator from the certificate authority's PEM file. The file is reread for every validation, and may hold several
+    /// certificates during a rotation.
+    /// </summary>
     /// <exception cref="InvalidInputException">The file has no certificate.</exception>
     public PeerCertificateCheck(string authorityFile, TimeProvider time)
     {
