@@ -13,7 +13,7 @@ public sealed partial class RunsClient : IRunsClient
 
     /// <summary>Submits a run; it is durable when this returns.</summary>
     /// <param name="yaml">The configuration.</param>
-    /// <param name="runId">The run's id: the same ID with the same configuration returns the same run. Default: a new ID, reused for all attempts.</param>
+    /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. By default, the client generates an ID and reuses it when it retries the request.</param>
     /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
     /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>conflict</c> for an id taken by another configuration, <c>not_found</c> for an unknown dataset, <c>overloaded</c> for a full queue; or no response.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
@@ -26,7 +26,7 @@ public sealed partial class RunsClient : IRunsClient
     /// <param name="yaml">The configuration.</param>
     /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
     /// <param name="reuse">Whether to return an earlier run with the same configuration and data instead of starting a new one.</param>
-    /// <param name="runId">The run's id: the same ID with the same configuration returns the same run. Default: a new ID, reused for all attempts.</param>
+    /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. By default, the client generates an ID and reuses it when it retries the request.</param>
     /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
     /// <exception cref="OrleansMlException">The same errors as the overload without a priority.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
@@ -46,7 +46,7 @@ public sealed partial class RunsClient : IRunsClient
     /// <summary>Submits a run with options, such as a sanity check; it is durable when this returns.</summary>
     /// <param name="yaml">The configuration.</param>
     /// <param name="options">The options.</param>
-    /// <param name="runId">The run's id: the same ID with the same configuration returns the same run. Null: a new ID, reused for all attempts.</param>
+    /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. If null, the client generates an ID and reuses it when it retries the request.</param>
     /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
     /// <exception cref="OrleansMlException">The same errors as the overload without options.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
@@ -166,7 +166,7 @@ public sealed partial class RunsClient : IRunsClient
     /// Streams a run's events, from its current to its final state. Broken connections are reopened, at another endpoint if there is one;
     /// missed metric points arrive with the next event.
     /// </summary>
-    /// <exception cref="OrleansMlException">No such run; or the stream broke <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without an event.</exception>
+    /// <exception cref="OrleansMlException">The run does not exist, or the connection failed <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without delivering an event.</exception>
     public async IAsyncEnumerable<TrainingEvent> WatchAsync(
         TrainingRunId run,
         [EnumeratorCancellation] CancellationToken cancellationToken = default
@@ -232,7 +232,7 @@ public sealed partial class RunsClient : IRunsClient
     /// <param name="runs">2 to 50 runs.</param>
     /// <param name="split"><c>test</c>, <c>validation</c> or <c>train</c>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>not_comparable</c> unless all scored the same split of the same dataset version; no such run, or no response.</exception>
+    /// <exception cref="OrleansMlException">The runs were not all scored on the same split of the same dataset version (<c>not_comparable</c>), a run does not exist, or the cluster did not respond.</exception>
     public Task<RunComparison> CompareAsync(
         IEnumerable<TrainingRunId> runs,
         string split = "test",

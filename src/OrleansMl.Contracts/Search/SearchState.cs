@@ -11,10 +11,10 @@ public sealed record SearchState
     /// <summary>The dataset version to train on.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The join of that dataset with the feature views, on which trials train; null without features.</summary>
+    /// <summary>The dataset that the trials train on, created by joining the feature views to the search's dataset. Null if the search uses no feature views.</summary>
     public DatasetVersionId? TrainingSet { get; init; }
 
-    /// <summary>The date column by which the search chose to validate, because the target is autocorrelated; else null.</summary>
+    /// <summary>The date column that the search chose for time-based validation after it found the target to be autocorrelated. Null if the search chose no such column.</summary>
     public string? DetectedTime { get; init; }
 
     /// <summary>The version's scores on the test split, which no trial saw; null if the dataset has none.</summary>
@@ -38,14 +38,14 @@ public sealed record SearchState
     /// <summary>The number of concurrent trials.</summary>
     public required int Parallel { get; init; }
 
-    /// <summary>The best configurations of earlier searches on similar datasets, by search space. They are tried early.</summary>
+    /// <summary>The best configurations of earlier searches on similar datasets, by search space. The search tries these configurations in its first trials.</summary>
     public IReadOnlyDictionary<
         string,
         IReadOnlyList<IReadOnlyDictionary<string, string>>
     > Past { get; init; } =
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
-    /// <summary>Whether the search starts with a quick default of every model family. A search that release 0.2.0 may run keeps that release's trials.</summary>
+    /// <summary>Whether the search starts with one quick trial of each model family. False if a silo of release 0.2.0 might run the search, which then uses that release's sequence of trials.</summary>
     public bool IsAnytime { get; init; }
 
     /// <summary>The model families of an automatic search that no trial scored, such as <c>network</c>. Set when the trials end.</summary>
@@ -87,7 +87,7 @@ public sealed record SearchState
         init;
     }
 
-    /// <summary>The dependence between rows that the intervals allow for; null without intervals.</summary>
+    /// <summary>A phrase that says how the confidence intervals treat correlated rows; null without intervals.</summary>
     public string? IntervalMethod { get; init; }
 
     /// <summary>The scores of a baseline that predicts a constant.</summary>

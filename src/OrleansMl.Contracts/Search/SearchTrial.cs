@@ -22,7 +22,7 @@ public sealed record SearchTrial
     /// <summary>Whether the trial ran to completion.</summary>
     public bool IsDone { get; init; }
 
-    /// <summary>Whether the trial was pruned at a rung because other trials scored better.</summary>
+    /// <summary>Whether the trial was stopped early (pruned) because other trials scored better.</summary>
     [JsonIgnore]
     public bool IsPruned
     {
@@ -30,7 +30,7 @@ public sealed record SearchTrial
         init => IsLeft = value;
     }
 
-    /// <summary>Whether the trial was pruned at a rung because other trials scored better.</summary>
+    /// <summary>Whether the trial was stopped early (pruned) because other trials scored better.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsLeft { get; init; }
 
@@ -44,7 +44,7 @@ public sealed record SearchTrial
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The trial's score on each fold, by the search's primary metric; empty if that metric depends on a tuned threshold, and for trials of release 0.2.0.</summary>
+    /// <summary>The value of the search's primary metric on each fold. Empty if the primary metric depends on a tuned decision threshold, or if release 0.2.0 ran the trial.</summary>
     public IReadOnlyList<double> FoldScores { get; init; } = [];
 
     /// <summary>The spread of the scores across folds.</summary>
@@ -58,7 +58,7 @@ public sealed record SearchTrial
     /// <summary>The trial's duration in seconds.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>The average number of trees or epochs that sufficed; 0 if the trial did not determine it.</summary>
+    /// <summary>The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 without early stopping, and for tree models with several outputs.</summary>
     [JsonIgnore]
     public double BestIteration
     {
@@ -66,7 +66,7 @@ public sealed record SearchTrial
         init => Length = value;
     }
 
-    /// <summary>The average number of trees or epochs that sufficed; 0 if the trial did not determine it.</summary>
+    /// <summary>The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 without early stopping, and for tree models with several outputs.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public double Length { get; init; }
 

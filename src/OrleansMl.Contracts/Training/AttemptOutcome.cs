@@ -23,10 +23,10 @@ public enum AttemptOutcome
     /// <summary>The worker exceeded its memory limit and was killed.</summary>
     OutOfMemory = 5,
 
-    /// <summary>Its silo died, left or stopped renewing the slot's lease.</summary>
+    /// <summary>The attempt's silo crashed, left the cluster or stopped renewing the slot's lease.</summary>
     LeaseLost = 6,
 
-    /// <summary>Its silo drained, or its disk or device failed; the task resumes from its last checkpoint on another slot.</summary>
+    /// <summary>The attempt's silo was drained, or the silo's disk or device failed. The task resumes from its last checkpoint on another slot.</summary>
     HandedOver = 7,
 
     /// <summary>The run was cancelled.</summary>

@@ -33,7 +33,7 @@ public sealed record AttemptResult
     [Id(6)]
     public double TrainingSeconds { get; init; }
 
-    /// <summary>The golden sample: inputs with the trained model's own outputs.</summary>
+    /// <summary>Sample inputs and the trained model's outputs for them, used to verify the exported ONNX file.</summary>
     [Id(7)]
     public Artifacts.ArtifactId? Golden { get; init; }
 

@@ -28,27 +28,27 @@ public sealed record Evaluation
     public IReadOnlyList<IReadOnlyList<long>> ConfusionMatrix { get; init; } = [];
 
     /// <summary>
-    /// The scores of a baseline that ignores its inputs, on the same rows, by metric name. It predicts the most frequent training class
-    /// (for log loss, the class frequencies) or the training mean. Empty if no baseline was scored.
+    /// The scores of a baseline that ignores its inputs, on the same rows, by metric name. A regression baseline predicts the training mean.
+    /// A classification baseline predicts the most frequent training class, with the class frequencies as probabilities. Empty if no baseline was scored.
     /// </summary>
     [Id(5)]
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
         new Dictionary<string, double>();
 
     /// <summary>
-    /// By output: whether the model is significantly better than its baseline. Classes are tested by accuracy, by ROC AUC where they are
-    /// imbalanced or have a decision threshold, and by mean recall where they are weighted; numbers by the squared error. Empty where no
-    /// baseline was scored.
+    /// Whether the model is significantly better than its baseline, by output name. For regression, the test compares squared errors.
+    /// For classification, the test normally compares accuracy. It compares ROC AUC if the classes are imbalanced or the output has a
+    /// decision threshold, and mean recall if the classes are weighted. Empty if no baseline was scored.
     /// </summary>
     [Id(6)]
     public IReadOnlyDictionary<string, bool> BeatsBaseline { get; init; } =
         new Dictionary<string, bool>();
 
-    /// <summary>If the rows come from several dataset versions: the scores per version and, for warm-started training, on the old and the new rows.</summary>
+    /// <summary>The scores for each dataset version that added rows, if there are several such versions. After a warm start, the list also has separate scores for the old rows and the new rows.</summary>
     [Id(7)]
     public IReadOnlyList<EvaluationPart> Parts { get; init; } = [];
 
-    /// <summary>The recall per true class of the version from which training was warm-started; empty if there was no such version or there are no classes.</summary>
+    /// <summary>The per-class recall of the model version that this run was warm-started from. Empty for regression, and for runs without a warm start.</summary>
     [Id(8)]
     public IReadOnlyDictionary<string, double> RecallBefore { get; init; } =
         new Dictionary<string, double>();
@@ -70,7 +70,7 @@ public sealed record Evaluation
         init;
     }
 
-    /// <summary>The dependence between rows that the intervals allow for, such as <c>assume independent rows</c>. Null without intervals.</summary>
+    /// <summary>A phrase that says how the confidence intervals treat correlated rows, such as <c>assume independent rows</c>. Null without intervals.</summary>
     [Id(12)]
     public string? IntervalMethod { get; init; }
 
@@ -82,11 +82,11 @@ public sealed record Evaluation
         init;
     }
 
-    /// <summary>The column whose values tie rows into groups. Later evaluations of the version allow for it too. Null: there is none.</summary>
+    /// <summary>The column that assigns rows to groups, such as a customer ID; null if there is none. Later evaluations of the model version use the same column for their confidence intervals.</summary>
     [Id(14)]
     public string? GroupColumn { get; init; }
 
-    /// <summary>The column with each row's time. Later evaluations of the version allow for it too. Null: there is none.</summary>
+    /// <summary>The column with each row's time; null if there is none. Later evaluations of the model version use the same column for their confidence intervals.</summary>
     [Id(15)]
     public string? TimeColumn { get; init; }
 }

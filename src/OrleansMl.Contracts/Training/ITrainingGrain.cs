@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// Accepts training configurations, with the same validation and errors as <c>POST /api/v1/runs</c>. Its key is the id of the new run;
-/// use <see cref="ITrainingRunGrain"/> with the same key to watch or cancel the run.
+/// Accepts training configurations, with the same validation and errors as <c>POST /api/v1/runs</c>. The grain's key is the ID of the new run.
+/// Use <see cref="ITrainingRunGrain"/> with the same key to watch or cancel the run.
 /// </summary>
 [Alias("oml.ITrainingGrain")]
 [ClientAccess(Permission.None)]

@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A training run, keyed by id. Clients call it to submit and read the run; slots call it with the attempt number on each report.</summary>
+/// <summary>A training run, keyed by id. Clients call this grain to submit the run and read its state. Compute slots call it to report on an attempt, and include the attempt's number in each call.</summary>
 [Alias("oml.ITrainingRunGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Task)]
 public interface ITrainingRunGrain : IGrainWithStringKey
 {
-    /// <summary>Accepts the run, which is durable and queued when this returns. Repeating the spec returns the same run; a different spec is rejected.</summary>
+    /// <summary>Accepts the run, which is durable and queued when this returns. Submitting the same spec again returns the existing run. Submitting a different spec under the same ID is an error.</summary>
     /// <exception cref="ConflictException">A run with this id has a different spec.</exception>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Submit")]
@@ -38,7 +38,7 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     [Alias("Resume")]
     Task<TrainingRunSnapshot> ResumeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Begins the next attempt after the pool has leased a slot. Returns the assignment, or null if the run no longer needs a slot. Repeating a lease returns the same attempt.</summary>
+    /// <summary>Begins the next attempt after the pool has leased a slot. Returns the assignment, or null if the run no longer needs a slot. Calling again with the same lease returns the same attempt.</summary>
     [Alias("BeginAttempt")]
     Task<AttemptAssignment?> BeginAttemptAsync(
         string slot,
@@ -50,7 +50,7 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     [Alias("Report")]
     Task<AttemptDirective> ReportAsync(AttemptReport report, CancellationToken cancellationToken);
 
-    /// <summary>Reports a checkpoint that is already in the artifact store. It was accepted if this returns Continue or Cancel.</summary>
+    /// <summary>Reports a checkpoint that is already in the artifact store. A result of <c>Continue</c> or <c>Cancel</c> means that the checkpoint was accepted.</summary>
     [Alias("ReportCheckpoint")]
     Task<AttemptDirective> ReportCheckpointAsync(
         int attempt,
@@ -58,11 +58,11 @@ public interface ITrainingRunGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Registers the attempt's final model. Repeating the result has no effect.</summary>
+    /// <summary>Registers the attempt's final model. Sending the same result again has no effect.</summary>
     [Alias("Complete")]
     Task<AttemptDirective> CompleteAsync(AttemptResult result, CancellationToken cancellationToken);
 
-    /// <summary>Registers an intermediate version while the attempt continues. Repeating the result does not create another version.</summary>
+    /// <summary>Registers an intermediate version while the attempt continues. Sending the same result again does not create another version.</summary>
     [Alias("Publish")]
     Task<AttemptDirective> PublishAsync(AttemptResult result, CancellationToken cancellationToken);
 

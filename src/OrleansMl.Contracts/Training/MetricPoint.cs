@@ -17,7 +17,7 @@ public sealed record MetricPoint
     [Id(2)]
     public required string Series { get; init; }
 
-    /// <summary>The seconds of training before this point, across all attempts that count.</summary>
+    /// <summary>The training time up to this point, in seconds. The time includes earlier attempts up to the checkpoint that the run resumed from.</summary>
     [Id(3)]
     public required double ElapsedSeconds { get; init; }
 

@@ -3,14 +3,14 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// Describes one output of an evaluated model: its baseline, so that the baseline can be scored on other rows, and the distribution of its
-/// predictions, which is the reference for output drift.
+/// Describes the baseline and the predictions of one model output. The stored baseline can later be scored on other rows.
+/// The distribution of the predictions is the reference for detecting output drift.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutputSummary")]
 public sealed record OutputSummary
 {
-    /// <summary>The class labels; <c>false</c> and <c>true</c> for a binary output. Empty for a number.</summary>
+    /// <summary>The class labels; <c>false</c> and <c>true</c> for a binary output. Empty for a regression output.</summary>
     [Id(0)]
     public IReadOnlyList<string> Classes
     {
@@ -30,7 +30,7 @@ public sealed record OutputSummary
     [Id(2)]
     public string? PositiveClass { get; init; }
 
-    /// <summary>The constant that the baseline of a number predicts: the training mean, or the training quantile. Null for classes.</summary>
+    /// <summary>The constant that a regression baseline predicts: the mean of the training targets, or their quantile for a quantile output. Null for classification.</summary>
     [Id(3)]
     public double? BaselineValue { get; init; }
 
@@ -42,7 +42,7 @@ public sealed record OutputSummary
         init;
     }
 
-    /// <summary>Points of the cumulative distribution of the predicted numbers.</summary>
+    /// <summary>Quantiles of a regression output's predictions.</summary>
     [Id(5)]
     public IReadOnlyList<QuantilePoint> PredictedQuantiles
     {
@@ -54,7 +54,7 @@ public sealed record OutputSummary
     [Id(6)]
     public double? PredictedMean { get; init; }
 
-    /// <summary>The quantile that a number output predicts, 0 to 1. Null for the mean, and for classes.</summary>
+    /// <summary>The quantile that a number output predicts, 0 to 1. Null if the output predicts the mean or a class.</summary>
     [Id(7)]
     public float? Quantile { get; init; }
 }

@@ -13,7 +13,7 @@ public sealed record PromotionDecision
     [Id(1)]
     public required bool Promoted { get; init; }
 
-    /// <summary>Each rule with the values of both its sides.</summary>
+    /// <summary>The promotion rules, each shown with the values that it compared.</summary>
     [Id(2)]
     public required string Reason { get; init; }
 

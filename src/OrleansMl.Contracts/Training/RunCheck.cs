@@ -39,7 +39,7 @@ public sealed record RunCheck
     [Id(7)]
     public required string Configuration { get; init; }
 
-    /// <summary>Notes to read before training, one sentence each, such as excluded columns or callers that could not use the new version.</summary>
+    /// <summary>Notes to read before training, one sentence each. For example, a note can list excluded columns, or warn that the new version would break existing callers.</summary>
     [Id(8)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -9,11 +9,11 @@ public sealed record SiloSlotsReport
     [Id(0)]
     public required string Silo { get; init; }
 
-    /// <summary>Increases with each start of the silo. Leases of earlier incarnations are void.</summary>
+    /// <summary>A number that increases each time the silo starts. Slot leases from before the silo's latest start are no longer valid.</summary>
     [Id(1)]
     public required long Incarnation { get; init; }
 
-    /// <summary>Its compute slots, except for <see cref="UnavailableSlots"/>.</summary>
+    /// <summary>The silo's compute slots, except for <see cref="UnavailableSlots"/>.</summary>
     [Id(2)]
     public required IReadOnlyList<SlotReport> Slots { get; init; }
 
@@ -30,11 +30,11 @@ public sealed record SiloSlotsReport
     [Id(5)]
     public string? Problem { get; init; }
 
-    /// <summary>The slots for tasks that run inside the silo's process, by kind. Release 0.1.0 has none.</summary>
+    /// <summary>The slots for tasks that run inside the silo's process, by kind. The list is empty for silos of release 0.1.0.</summary>
     [Id(6)]
     public IReadOnlyList<SlotReport> WorkSlots { get; init; } = [];
 
-    /// <summary>The idle slots whose device is unavailable. They are listed separately because a pool of release 0.2.0 would lease them.</summary>
+    /// <summary>The idle slots whose device is unavailable. They are kept out of <see cref="Slots"/> because release 0.2.0 would assign work to any slot listed there.</summary>
     [Id(7)]
     public IReadOnlyList<SlotReport> UnavailableSlots { get; init; } = [];
 }

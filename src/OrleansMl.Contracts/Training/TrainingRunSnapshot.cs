@@ -81,15 +81,15 @@ public sealed record TrainingRunSnapshot
     [Id(18)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The findings of the leakage and sanity checks; null until the run has a model, and if they did not run.</summary>
+    /// <summary>The findings of the leakage and sanity checks; null if the run has no model yet or the checks did not run.</summary>
     [Id(19)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 
-    /// <summary>The reason why no slot can take the queued task; null if it is not queued or only waits for a slot to become free.</summary>
+    /// <summary>The reason why no compute slot can take the queued run. Null if the run is not queued, or if it is only waiting for a busy slot.</summary>
     [Id(25)]
     public string? WaitingReason { get; init; }
 
-    /// <summary>The findings of the diagnostics, also while the run trains and after it failed. Null until there is something to report, and for private and online training.</summary>
+    /// <summary>The results of the training diagnostics, which are also available during training and after a failure. Null if there is nothing to report yet. Always null for differentially private and online training.</summary>
     [Id(30)]
     public Diagnostics.TrainingDiagnostics? Diagnostics { get; init; }
 }

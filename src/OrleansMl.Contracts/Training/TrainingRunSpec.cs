@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>An immutable training request. The YAML is authoritative; the other fields are the values that the control plane reads from it.</summary>
+/// <summary>An immutable training request. The YAML configuration is authoritative. The other properties repeat the settings that the cluster needs to schedule the run.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSpec")]
 public sealed record TrainingRunSpec
@@ -27,7 +27,7 @@ public sealed record TrainingRunSpec
     [Id(4)]
     public required string Accelerator { get; init; }
 
-    /// <summary>Attempts that may fail before the run does. Attempts that end because their silo left or died don't count.</summary>
+    /// <summary>The limit on failed attempts, after which the run itself fails. An attempt does not count if its silo crashed or left the cluster.</summary>
     [Id(5)]
     public int MaxAttempts { get; init; } = 3;
 
@@ -48,7 +48,7 @@ public sealed record TrainingRunSpec
     public IReadOnlyDictionary<string, string> RequiredLabels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Whether omitted settings are inferred from the data. False uses the defaults of release 0.1.0, which submitted the run or may resume it.</summary>
+    /// <summary>Whether omitted settings are inferred from the data. If false, the run uses the fixed defaults of release 0.1.0. The value is false when a silo of that release submitted the run or might resume it.</summary>
     [Id(10)]
     public bool DataDecides { get; init; }
 
@@ -72,7 +72,7 @@ public sealed record TrainingRunSpec
     [Id(15)]
     public string? Topic { get; init; }
 
-    /// <summary>The data that the model needs. With features, <see cref="Dataset"/> holds the joined rows and this names their source; null: submitted by release 0.2.0 or earlier.</summary>
+    /// <summary>The data that the model needs. If the run uses feature views, this property names the original dataset, while <see cref="Dataset"/> names the joined rows. Null for runs submitted by release 0.2.0 or earlier.</summary>
     [Id(20)]
     public Models.DataRequirement? Data { get; init; }
 
@@ -86,7 +86,7 @@ public sealed record TrainingRunSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyGuarantee? Privacy { get; init; }
 
-    /// <summary>For a run on a private dataset: the policy with which the run was planned. Otherwise null.</summary>
+    /// <summary>The privacy policy that the dataset had when the run was planned; null if the dataset is not private.</summary>
     [Id(61)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyPolicy? DatasetPolicy { get; init; }

@@ -21,7 +21,7 @@ public sealed record TrainingStart
     [Id(3)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>If that dataset is split by time: the end of the rows that the version was trained on.</summary>
+    /// <summary>The time at which the model version's training rows end; null unless its dataset is split by time.</summary>
     [Id(10)]
     public Datasets.SplitBoundary? TrainedUntil { get; init; }
 

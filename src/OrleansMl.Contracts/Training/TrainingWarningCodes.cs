@@ -21,7 +21,7 @@ public static class TrainingWarningCodes
     /// <summary>A tuned decision threshold misses its target, predicts one class only, or rests on too few rows.</summary>
     public const string DecisionThreshold = "decision_threshold";
 
-    /// <summary>Every code. Promotion rules may name only these.</summary>
+    /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
         TargetLeakage,

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Training.Diagnostics;
 [Alias("oml.TrainingDiagnostics")]
 public sealed record TrainingDiagnostics
 {
-    /// <summary>The faults, with causes before their symptoms. While a run trains, they may still change.</summary>
+    /// <summary>The problems that were found, ordered so that a cause comes before its symptoms. The list can change until the run ends.</summary>
     [Id(0)]
     public required IReadOnlyList<TrainingFinding> Findings { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record TrainingDiagnostics
     [Id(1)]
     public required IReadOnlyList<LayerDiagnostics> Layers { get; init; }
 
-    /// <summary>The result of the sanity check, in words; null if none was requested, or if it failed and is the run's error.</summary>
+    /// <summary>A description of the sanity check's result; null if no check was requested. A failed check is reported as the run's error instead.</summary>
     [Id(2)]
     public string? Sanity { get; init; }
 

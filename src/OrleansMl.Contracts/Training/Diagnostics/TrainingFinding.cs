@@ -13,7 +13,7 @@ public sealed record TrainingFinding
     [Id(1)]
     public required string Message { get; init; }
 
-    /// <summary>The measurement that shows it.</summary>
+    /// <summary>The measurement that shows the fault.</summary>
     [Id(2)]
     public required string Figure { get; init; }
 

@@ -27,7 +27,7 @@ public static class TrainingFindingCodes
     /// <summary>An input reaches a network with very large values.</summary>
     public const string UnscaledInput = "unscaled_input";
 
-    /// <summary>The inputs predict the label of a neighboring row instead of their own.</summary>
+    /// <summary>The labels seem to be shifted: each row's inputs predict a neighboring row's label rather than the row's own label.</summary>
     public const string ShiftedLabels = "shifted_labels";
 
     /// <summary>The model fits its training rows but predicts held-out rows no better than guessing.</summary>
