@@ -50,12 +50,12 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
         )
             return (
                 true,
-                "The sanity check was skipped: it found no two training rows that differ in both their inputs and their labels, which points to the data."
+                "The sanity check was skipped: it found no two training rows that differ in both their inputs and their labels. This suggests a problem with the data."
             );
 
         var (error, effort) = Fit(rows);
         var figure =
-            $"{rows.Count} rows{effort}: {Math.Min(100 * error, 999):0}% of a constant prediction's error remains";
+            $"{rows.Count} rows{effort}: its error is {Math.Min(100 * error, 999):0}% of a constant prediction's error";
         if (error <= MaxError)
             return (
                 true,

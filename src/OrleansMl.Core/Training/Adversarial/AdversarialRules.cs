@@ -31,12 +31,12 @@ internal static class AdversarialRules
         var more = unchanged.Count > 10 ? $" and {unchanged.Count - 10} more" : "";
         return
         [
-            $"Adversarial training at ε = {epsilon}: the metrics logged during training are those of attacked batches, while validation and the final evaluation use clean rows.",
+            $"Adversarial training at ε = {epsilon}: the metrics logged during training are measured on the attacked batches, while validation and the final evaluation use clean rows.",
             .. unchanged.Count == 0
                 ? []
                 : (string[])
                     [
-                        $"Adversarial training does not change {string.Join(", ", unchanged.Take(10))}{more}. It changes only pixels, numbers and vectors, and integers only if ε standard deviations are at least 1.",
+                        $"Adversarial training does not change {string.Join(", ", unchanged.Take(10))}{more}. It changes only pixels, numbers and vectors. An integer column changes only if ε times its standard deviation is at least 1.",
                     ],
         ];
     }
@@ -50,9 +50,9 @@ internal static class AdversarialRules
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
             return "adversarial training cannot be combined with the newton optimizer, which takes no batches; use adam.";
         if (changed.Length == 0)
-            return $"no input can change at epsilon {epsilon}. Adversarial training changes images, numbers and vectors, and integers only if epsilon standard deviations are at least 1; raise epsilon, or remove this setting.";
+            return $"no input can change at epsilon {epsilon}. Adversarial training changes only images, numbers and vectors. An integer column changes only if epsilon times its standard deviation is at least 1. Raise epsilon, or remove this setting.";
         if (epsilon >= 0.5 && changed.Any(input => input.Transform is ImageTransform))
-            return $"expected an epsilon below 0.5 for images, got {epsilon}, which can turn every image gray. Pixels range from 0 to 1, so 8 of 255 levels are 0.031.";
+            return $"expected an epsilon below 0.5 for images, got {epsilon}, which can turn every image gray. Pixel values range from 0 to 1, so an epsilon of 8/255 is written as 0.031.";
         return null;
     }
 }

@@ -14,7 +14,7 @@ public sealed record ComputeConfig
     public string Accelerator { get; init; } = Accelerators.Auto;
 
     /// <summary>Labels that the slot's silo must have.</summary>
-    [Key("Labels that the slot's silo must have, with these values.")]
+    [Key("Restricts the run to silos that have all of these labels with the given values.")]
     [Count(1, 32, Keys = "label names")]
     [Text("a string of 1 to 200 characters", 200)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =

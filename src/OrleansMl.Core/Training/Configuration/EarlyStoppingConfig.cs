@@ -8,7 +8,7 @@ public sealed record EarlyStoppingConfig
     /// <summary>A validation metric.</summary>
     [Key("The validation metric to monitor.")]
     [Text(
-        "a validation metric such as loss, accuracy or rmse; with several outputs label_accuracy",
+        "a validation metric such as loss, accuracy or rmse (with several outputs, add the output's name, as in label_accuracy)",
         100,
         "^[A-Za-z0-9_-]+$"
     )]

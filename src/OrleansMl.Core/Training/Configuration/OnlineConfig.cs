@@ -34,7 +34,7 @@ public sealed record OnlineConfig
 
     /// <summary>Events by which weights are compared.</summary>
     [Key(
-        "Number of events per evaluation window. After each window, the model is compared with its state at the window's start. If the model has become worse, it is rolled back."
+        "Number of events per evaluation window. If a window's loss is clearly worse than the best earlier window's, the best earlier weights are scored on the same events. If those weights do clearly better, the model is rolled back to them."
     )]
     [Range(10, 100_000)]
     public int Window { get; init; } = 1_000;

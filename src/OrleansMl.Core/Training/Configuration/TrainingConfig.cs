@@ -42,7 +42,7 @@ public sealed record TrainingConfig : IUsesResources
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>Each row's moment.</summary>
-    [Key("The dataset's timestamp column, for features that change over time.", Unset = "none")]
+    [Key("The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time.", Unset = "none")]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 
@@ -117,7 +117,7 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
     [Key(
         "The number of earlier rows to replay alongside the new rows. The earlier rows are sampled equally from each class.",
-        Unset = "the number of new rows, but at least 5,000; no rows are replayed if consolidation or distillation is used"
+        Unset = "the number of new rows, clamped to between 5,000 and 100,000; no rows are replayed if consolidation or distillation is used"
     )]
     [Range(0, 10_000_000)]
     public int? Replay { get; init; }

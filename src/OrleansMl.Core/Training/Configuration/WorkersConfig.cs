@@ -15,7 +15,7 @@ public sealed record WorkersConfig
 
     /// <summary>Steps between two sums.</summary>
     [Key(
-        "Number of local steps that each worker takes before the updates are summed.",
+        "Number of local steps that each worker takes before the workers' updates are averaged.",
         Unset = "1% of a worker's total steps, clamped to between 10 and 500"
     )]
     [Range(1, 1_000_000)]
@@ -32,12 +32,12 @@ public sealed record WorkersConfig
     public string Encoding { get; init; } = "int8";
 
     /// <summary>How far the summed change goes.</summary>
-    [Key("The outer learning rate, applied to the mean update.")]
+    [Key("The learning rate of the outer optimizer, which applies the workers' averaged update to the shared weights.")]
     [Range(0, 10, Above = true)]
     public double LearningRate { get; init; } = 0.7;
 
     /// <summary>How much of the last sums goes on.</summary>
-    [Key("The outer Nesterov momentum.")]
+    [Key("The Nesterov momentum of the outer optimizer, which applies the workers' averaged update.")]
     [Range(0, 1, Below = true)]
     public double Momentum { get; init; } = 0.9;
 }

@@ -113,7 +113,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 config.Consolidation > 0 ? "consolidation" : "distillation",
-                $"this setting keeps the new model's predictions close to those of {start.Version}, but the new model reuses none of that version's outputs. Name an output as it is named in that version, or remove the setting."
+                $"this setting keeps the new model's predictions close to those of {start.Version}, but the new model reuses none of that version's outputs. Give an output the same name that it has in that version, or remove the setting."
             );
         return new Continuation(start, weights, rates)
         {

@@ -75,9 +75,9 @@ public sealed class FitChecks(
         {
             Code = TrainingFindingCodes.ShiftedLabels,
             Message =
-                $"The labels in '{fit.Head.Column}' seem to be shifted: each row's inputs match the label {distance} {(shift > 0 ? "below" : "above")} it.",
+                $"The labels in '{fit.Head.Column}' seem to be shifted: each row's inputs match the label {distance} {(shift > 0 ? "below" : "above")} that row.",
             Figure =
-                $"association of {significance:0.#} standard deviations with that label, {unshifted:0.#} with the row's own",
+                $"the association between inputs and labels has a z-score of {significance:0.#} with the shift and {unshifted:0.#} without it",
             Advice =
                 "Check how the labels were joined to the inputs, for example for a header line or a dropped row, and import the dataset again.",
         };
@@ -154,7 +154,7 @@ public sealed class FitChecks(
                 $"{fit.LossMetric} {fit.Score(fit.Train, fit.LossMetric):G3} on the training rows, baseline {fit.Baseline(fit.Train, fit.LossMetric):G3}",
             Advice = isExplained
                 ? "Fix the other findings first."
-                : "The inputs may say nothing about the target, or the labels may be shuffled. To rule out the configuration, run 'oml train --sanity'.",
+                : "The inputs may say nothing about the target, or the labels may be shuffled. To check whether the configuration is the cause, run 'oml train --sanity'.",
         };
     }
 

@@ -59,7 +59,7 @@ public sealed record TrainingForm
                 return new(
                     choice.Column,
                     null,
-                    "is the group column, whose held-out values are all new"
+                    "is the group column, so its values in held-out rows never occur in training"
                 );
 
             return new(

@@ -171,7 +171,7 @@ internal static class OwnLabelCheck
                 && own >= MinRatioToLevel * level
                 && own > Correlation(change, previousLabels)
             )
-                return $"The feature's change from the previous row of the same key has a correlation of {own:0.##} with the target '{target.Column.Name}' on {pairs.Count:N0} rows";
+                return $"The change in the feature between consecutive rows of one entity has a correlation of {own:0.##} with the target '{target.Column.Name}' on {pairs.Count:N0} rows";
         }
         return null;
     }

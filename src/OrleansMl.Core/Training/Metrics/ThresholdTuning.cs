@@ -151,7 +151,7 @@ public static class ThresholdTuning
             : tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' is based on only {support} of the {rows} (those in the rarer class, or those predicted as positive), so it may miss its goal on new rows. Use more validation rows, enable cross_validation, or set a less extreme goal.",
+                    $"The tuned threshold of '{head.Name}' is based on only {support} of the {rows} and may miss its goal on new rows. That number counts the rows of the rarer class, or the rows predicted as positive. Use more validation rows, enable cross_validation, or set a less extreme goal.",
             };
     }
 

@@ -80,7 +80,7 @@ public sealed record TreesConfig
 
     /// <summary>Rows of a group of categories.</summary>
     [Key(
-        "Minimum number of training rows in each group of categories that a categorical split creates."
+        "Minimum number of training rows per group of categories when a tree splits on a categorical input."
     )]
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
