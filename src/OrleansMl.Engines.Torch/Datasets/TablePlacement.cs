@@ -64,7 +64,7 @@ internal sealed class TablePlacement(
             );
 
         _notes.Add(
-            $"{size}, which is too much for {budget}. The rows were therefore streamed from disk."
+            $"{size}, too much for {budget}. The rows were therefore streamed from disk."
         );
         _notes.Add(
             "Training rows that duplicate held-out rows were not removed, because the rows were streamed. The leakage checks still warn of such an overlap, based on a sample."
