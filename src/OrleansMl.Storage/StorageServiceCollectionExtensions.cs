@@ -87,7 +87,7 @@ public static class StorageServiceCollectionExtensions
         services.AddEvents();
         services.AddTracking(options.Tracking);
         services.AddFederated(options.Federated);
-        return services.AddArtifacts(options.Artifacts);
+        return services.AddArtifacts(options.Artifacts, options.Database.Provider);
     }
 
     private static void AddEvents(this IServiceCollection services)
@@ -141,9 +141,17 @@ public static class StorageServiceCollectionExtensions
 
     private static IServiceCollection AddArtifacts(
         this IServiceCollection services,
-        ArtifactOptions options
+        ArtifactOptions options,
+        DatabaseProvider database
     )
     {
+        // A silo on SQLite is always alone, so it needs no access to other silos' files.
+        var isIsolated =
+            options.Kind == ArtifactKind.Local
+            && options.Peers.Secret.Length == 0
+            && database == DatabaseProvider.PostgreSql;
+        if (isIsolated)
+            services.AddHostedService<IsolatedStoreWarning>();
         services.AddSingleton(options.Peers);
         services.AddSingleton(options.Collector);
         // The one folder of this process: its own store, or the cache before a remote one.
@@ -151,7 +159,10 @@ public static class StorageServiceCollectionExtensions
             options.Kind == ArtifactKind.Local ? options.Path : options.CachePath,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<LocalArtifactStore>>()
-        ));
+        )
+        {
+            IsIsolated = isIsolated,
+        });
         services.AddSingleton(provider => CreateStore(provider, options));
         services.AddSingleton(provider =>
             (ILocalArtifacts)provider.GetRequiredService<IArtifactStore>()

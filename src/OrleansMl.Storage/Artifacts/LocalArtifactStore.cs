@@ -41,6 +41,9 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     /// <summary>The store's folder.</summary>
     public string Root { get; }
 
+    /// <summary>Whether the cluster may have other silos whose artifacts this silo cannot fetch.</summary>
+    public bool IsIsolated { get; init; }
+
     public async Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken)
     {
         using var staged = await StageAsync(content, cancellationToken);
@@ -229,7 +232,11 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     private string PathOf(ArtifactId id) => Path.Combine(_objects, id.Hex[..2], id.Hex);
 
     private ArtifactNotFoundException NotFound(ArtifactId id) =>
-        new($"Artifact {id} is not in the local store '{Root}'.");
+        new(
+            IsIsolated
+                ? $"Artifact {id} is not in the local store '{Root}'. Another silo may have the file, but this silo cannot fetch it because Storage:Artifacts:Peers:Secret is not set. Set the same secret on all silos."
+                : $"Artifact {id} is not in the local store '{Root}'."
+        );
 
     private bool Seal(FileStream file, string path)
     {
