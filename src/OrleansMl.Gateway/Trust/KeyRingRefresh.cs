@@ -13,9 +13,12 @@ internal sealed partial class KeyRingRefresh(
     KeyRing ring,
     TimeProvider time,
     IOptions<KeyRingOptions> options,
+    IOptions<SecurityOptions> security,
     ILogger<KeyRingRefresh> logger
 ) : BackgroundService
 {
+    private bool _hasWarned;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(
@@ -42,18 +45,38 @@ internal sealed partial class KeyRingRefresh(
         var asked = time.GetTimestamp();
         try
         {
-            ring.Apply(
-                await grains
-                    .GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key)
-                    .GetAsync(cancellationToken),
-                asked
-            );
+            var stored = await grains
+                .GetGrain<IApiKeyRingGrain>(IApiKeyRingGrain.Key)
+                .GetAsync(cancellationToken);
+            ring.Apply(stored, asked);
+            if (stored.Keys.Count > 0)
+                WarnIfKeysAreOptional(stored);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             LogFailed(error);
         }
     }
+
+    // Only the configuration makes keys mandatory, and a restored backup does not include it.
+    private void WarnIfKeysAreOptional(ApiKeyRing stored)
+    {
+        if (_hasWarned || security.Value.IsConfigured())
+            return;
+
+        var now = time.GetUtcNow();
+        _hasWarned = stored.Keys.Any(entry =>
+            entry.Key.RevokedAt is null && (entry.Key.ExpiresAt is null || entry.Key.ExpiresAt > now)
+        );
+        if (_hasWarned)
+            LogKeysOptional();
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The database holds API keys, but this silo does not require a key: any program on this machine has administrator access. To require a key, restart the silo with Security:ApiKeys."
+    )]
+    private partial void LogKeysOptional();
 
     [LoggerMessage(
         LogLevel.Warning,
