@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version from use in training and scoring. The rows that this version added may also be in later versions. In that case, the command creates a new version without those rows."
+                "Block a dataset version from use in training and scoring. If later versions contain the rows that the blocked version added, the command also creates a new version without those rows."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );

@@ -13,17 +13,17 @@ public sealed class LimitOptions : ICheckedOptions
     public const string Section = "Limits";
 
     /// <summary>
-    /// Seconds between a silo's renewals of its share of each limit in use. A smaller value adapts the shares to the load faster. 0.1 to
-    /// 60.
+    /// Each limit is divided among the silos. This option sets how often a silo renews its share, in seconds. A smaller value adapts the
+    /// shares to the load faster. 0.1 to 60.
     /// </summary>
     /// <value>The default is 1.</value>
     [Range(0.1, 60)]
     public double RenewSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds for which a silo may use its share of a limit without renewing it, or keep a share that it does not use. After this time, a
-    /// silo that cannot renew rejects the caller's requests with 503, and a failed silo's share is released. 1 to 300, and at least three
-    /// times <c>Limits:RenewSeconds</c>.
+    /// Seconds after which a silo's share of a limit expires unless the silo renews it. An unused share is also returned after this time.
+    /// After this time, a silo that cannot renew rejects the caller's requests with 503, and a failed silo's share is released. 1 to 300,
+    /// and at least three times <c>Limits:RenewSeconds</c>.
     /// </summary>
     /// <value>The default is 10: longer than a failover.</value>
     [Range(1, 300)]
@@ -35,34 +35,47 @@ public sealed class LimitOptions : ICheckedOptions
     public double FlushSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds that a request waits for its silo to obtain a first share of the caller's limit, or more of the caller's quota. After this
-    /// time, the request fails with 503. 0.1 to 25.
+    /// Maximum seconds that a request waits while its silo reserves part of the caller's rate limit or quota. After this time, the request
+    /// fails with 503. 0.1 to 25.
     /// </summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 25)]
     public double WaitSeconds { get; set; } = 3;
 
-    /// <summary>Requests per second for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
+    /// <summary>
+    /// Requests per second, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public double DefaultRequestsPerSecond { get; set; }
 
-    /// <summary>Rows per second for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
+    /// <summary>
+    /// Rows per second, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public double DefaultRowsPerSecond { get; set; }
 
-    /// <summary>Request body bytes per second for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
+    /// <summary>
+    /// Request body bytes per second, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no
+    /// limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public double DefaultBytesPerSecond { get; set; }
 
-    /// <summary>Concurrent requests for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
+    /// <summary>
+    /// Concurrent requests, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public int DefaultConcurrentRequests { get; set; }
 
-    /// <summary>Requests per day for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
+    /// <summary>
+    /// Requests per day, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerDay { get; set; }
 
-    /// <summary>Requests per month for each API key without its own limits and each JWT caller. 0 means no limit.</summary>
+    /// <summary>
+    /// Requests per month, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerMonth { get; set; }
 

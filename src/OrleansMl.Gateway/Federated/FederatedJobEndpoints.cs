@@ -68,7 +68,7 @@ internal static class FederatedJobEndpoints
             )
             .TakesQuery(
                 "wait",
-                "The last known revision; the request waits for a different one.",
+                "The last revision that you received. The server delays its response until the revision changes or the wait times out.",
                 JsonSchemaType.Integer
             );
         jobs.MapGet("/{job}/rounds", RoundsAsync)

@@ -54,7 +54,7 @@ internal static class JobEndpoints
             )
             .TakesQuery(
                 "seen",
-                "The last known revision; the request waits for a different one.",
+                "The last revision that you received. The server delays its response until the revision changes or the wait times out.",
                 JsonSchemaType.Integer
             );
         jobs.MapPost("/{id}/cancel", CancelAsync)

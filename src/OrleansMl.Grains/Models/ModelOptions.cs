@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Grains.Models;
 
 /// <summary>
-/// Limits for each model in the registry: aliases, alias history and the size of a version's metadata. They keep the model's stored record,
-/// which is read and written whole, small for any number of versions.
+/// Limits for each model in the registry: aliases, alias history and the size of a version's metadata. A model's record is always read and
+/// written as a whole, so these limits keep it small.
 /// </summary>
 public sealed class ModelOptions
 {

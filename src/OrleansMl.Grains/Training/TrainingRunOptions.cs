@@ -19,7 +19,8 @@ public sealed class TrainingRunOptions
     public TimeSpan ProgressWritePeriod { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Maximum attempts that a run may lose to silo shutdowns or failures. Such attempts count against no other limit. Default 1,000.
+    /// Maximum attempts that a run may lose to silo shutdowns or failures. Lost attempts do not count towards the run's
+    /// <c>max_attempts</c>. Default 1,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int MaxLostAttempts { get; set; } = 1_000;

@@ -33,7 +33,10 @@ public sealed class FederatedOptions : ICheckedOptions
     [Range(1, 1_000_000)]
     public int FoldingQueue { get; set; } = 256;
 
-    /// <summary>Time that an update waits for an unavailable database before the device is asked to retry. Default 20 s.</summary>
+    /// <summary>
+    /// How long a silo holds a device's update while the database is unavailable. After this time, the device is asked to retry. Default 20
+    /// s.
+    /// </summary>
     [Range(0.1, 600)]
     [EarlierName("CommitPatience")]
     public TimeSpan CommitTimeout { get; set; } = TimeSpan.FromSeconds(20);
@@ -53,8 +56,8 @@ public sealed class FederatedOptions : ICheckedOptions
     public int KeepBases { get; set; } = 5;
 
     /// <summary>
-    /// Devices per leaf, the component that receives and sums updates. A round has at most one leaf per silo, and each leaf holds a sum
-    /// twice the size of the model. A larger value can save memory by using fewer leaves. Default 500.
+    /// Number of devices whose updates one aggregator sums. A round has at most one aggregator per silo, and each aggregator needs memory
+    /// of twice the model's size. A larger value can save memory by using fewer aggregators. Default 500.
     /// </summary>
     [Range(1, 1_000_000)]
     public int ClientsPerLeaf { get; set; } = 500;
@@ -79,7 +82,8 @@ public sealed class FederatedOptions : ICheckedOptions
 
     /// <summary>
     /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies devices for <c>secure.mode: active</c>. If the key is
-    /// set, invalid signatures are rejected on arrival and cannot make other devices abort. By default, only devices verify signatures.
+    /// set, silos reject invalid signatures on arrival, so that a bad signature cannot make other devices abort the round. By default, only
+    /// devices verify signatures.
     /// </summary>
     public string DeviceAuthority { get; set; } = "";
 

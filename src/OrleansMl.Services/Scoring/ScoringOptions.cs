@@ -23,13 +23,13 @@ public sealed class ScoringOptions
     [Range(1, 1_000_000)]
     public int QueueLimit { get; set; } = 10_000;
 
-    /// <summary>Ignored; accepted for compatibility with 0.1.0. Silos report all tasks together.</summary>
+    /// <summary>Ignored; accepted for compatibility with 0.1.0. Use <c>Workers:SlotReportSeconds</c> instead.</summary>
     public TimeSpan HeartbeatPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Ignored; accepted for compatibility with 0.1.0. <c>OrleansMl:TrainingPool:LeaseExpiry</c> applies to all tasks.</summary>
+    /// <summary>Ignored; accepted for compatibility with 0.1.0. Use <c>OrleansMl:TrainingPool:LeaseExpiry</c> instead.</summary>
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Ignored; accepted for compatibility with 0.1.0. <c>OrleansMl:TrainingPool:ReconcilePeriod</c> applies to all tasks.</summary>
+    /// <summary>Ignored; accepted for compatibility with 0.1.0. Use <c>OrleansMl:TrainingPool:ReconcilePeriod</c> instead.</summary>
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>

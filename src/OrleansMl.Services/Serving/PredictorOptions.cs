@@ -48,13 +48,16 @@ public sealed class PredictorOptions : ICheckedOptions
     [Range(1, 1_000_000)]
     public int CallsPerReplica { get; set; } = 32;
 
-    /// <summary>Maximum versions loading concurrently; each takes a thread and twice its memory. Default 2.</summary>
+    /// <summary>
+    /// Maximum number of model versions that load at the same time. While it loads, a version needs one thread and twice its normal memory.
+    /// Default 2.
+    /// </summary>
     [Range(1, 64)]
     public int ConcurrentLoads { get; set; } = 2;
 
     /// <summary>
-    /// Time to fetch a version's file from the artifact store before callers get an error. The download continues and blocks no other
-    /// version. Default 10 min.
+    /// Timeout for downloading a model version's file from the artifact store. After the timeout, waiting requests fail. The download
+    /// continues and blocks no other version. Default 10 min.
     /// </summary>
     [Range(1, 86_400)]
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);

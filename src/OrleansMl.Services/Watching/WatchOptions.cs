@@ -12,17 +12,19 @@ public sealed class WatchOptions
     public const string Section = "OrleansMl:Watch";
 
     /// <summary>
-    /// Maximum prediction calls whose copies wait for analysis; further calls are not analyzed and are counted as dropped. Default 20,000.
+    /// Maximum number of prediction calls that are waiting to be analyzed for monitoring. Further calls are served but not analyzed, and
+    /// are counted as dropped. Default 20,000.
     /// </summary>
     [Range(1, 10_000_000)]
     public int QueuedCalls { get; set; } = 20_000;
 
-    /// <summary>Maximum tensor bytes of the queued calls. Default 64 MiB.</summary>
+    /// <summary>Maximum total bytes of the tensors that are waiting to be analyzed for monitoring. Default 64 MiB.</summary>
     [Range(1 << 16, 1L << 40)]
     public long QueuedBytes { get; set; } = 64L << 20;
 
     /// <summary>
-    /// Interval at which queued calls are analyzed. Analyzing on a timer spares each call the cost of waking a thread. Default 100 ms.
+    /// Interval at which queued calls are analyzed. Calls are analyzed in batches, so that a prediction does not have to wake a background
+    /// thread. Default 100 ms.
     /// </summary>
     [Range(0.01, 3_600)]
     public TimeSpan DrainPeriod { get; set; } = TimeSpan.FromMilliseconds(100);

@@ -23,7 +23,7 @@ public sealed class TrackingStorageOptions
     /// <summary>
     /// A URI, such as <c>s3://bucket/mlflow</c>, to which MLflow clients upload the artifacts of new experiments directly, like MLflow's
     /// <c>--default-artifact-root</c>. The cluster never reads files there, so it cannot serve models stored there. The setting does not
-    /// affect default experiments. If it is empty (the default), artifacts are stored in the cluster.
+    /// apply to a project's <c>Default</c> experiment. If it is empty (the default), artifacts are stored in the cluster.
     /// </summary>
     public string DefaultArtifactRoot { get; set; } = "";
 }

@@ -60,8 +60,8 @@ public sealed class DeviceOptions : ICheckedOptions
     public double MaxCheckInsPerSecond { get; set; }
 
     /// <summary>
-    /// Maximum size of an update in bytes. An update for a known round is also limited to slightly over twice the size of that round's
-    /// weights.
+    /// Maximum size of an update in bytes. If the silo knows the size of the round's weights, it also limits the update to slightly over
+    /// twice that size.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(1, double.PositiveInfinity)]
@@ -73,8 +73,8 @@ public sealed class DeviceOptions : ICheckedOptions
     public int MaxPartialUpdates { get; set; } = 1000;
 
     /// <summary>
-    /// Maximum quarantined and blocked devices that a gateway keeps in memory, 8 bytes each. The most recent ones are kept; the others are
-    /// denied access only when their tokens expire. 100 to 10,000,000.
+    /// Maximum quarantined and blocked devices that a gateway keeps in memory, 8 bytes each. Beyond this limit, the devices that were
+    /// blocked earliest keep their access until their tokens expire. 100 to 10,000,000.
     /// </summary>
     /// <value>The default is 100,000.</value>
     [Range(100, 10_000_000)]

@@ -22,8 +22,8 @@ public sealed class ExplanationOptions
     public int MaxEvaluations { get; set; } = 20_000;
 
     /// <summary>
-    /// Maximum rows that the model may evaluate for one request for sampled SHAP values. For exact SHAP values of tree models, the limit is
-    /// 1,000 times this number, counted in steps through the trees.
+    /// Maximum rows that the model may evaluate to estimate the SHAP values of one request. Tree models compute exact SHAP values instead,
+    /// and may take 1,000 times this many steps through their trees.
     /// </summary>
     /// <value>The default is 2,000,000.</value>
     [Range(1, 1_000_000_000)]

@@ -37,8 +37,8 @@ public sealed class RoutingOptions
     public int MaxRoutes { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum seconds for which a silo keeps using a model's old route while the versions of a changed route load. After this time, the
-    /// new route is used even if they are not loaded.
+    /// When a model's route changes, a silo keeps using the old route until the new route's versions are loaded. This option limits that
+    /// wait, in seconds.
     /// </summary>
     /// <value>The default is 60.</value>
     [Range(0.1, 3_600)]
