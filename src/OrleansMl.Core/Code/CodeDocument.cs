@@ -76,7 +76,9 @@ public abstract record CodeDocument : IUsesResources
     public long? Memory { get; init; }
 
     /// <summary>How often failed code is run again.</summary>
-    [Key("The number of retries if the code fails. A restart after a silo failure does not count as a retry.")]
+    [Key(
+        "The number of retries if the code fails. A restart after a silo failure does not count as a retry."
+    )]
     [Range(0, MaxRetries)]
     public int Retries { get; init; }
 

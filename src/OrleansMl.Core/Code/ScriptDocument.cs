@@ -13,7 +13,10 @@ public sealed record ScriptDocument : CodeDocument
     public const string Kind = "script";
 
     /// <summary>The command-line arguments.</summary>
-    [Key("Command-line arguments. The task's parameters are appended to the command line as --NAME VALUE.", Unset = "none")]
+    [Key(
+        "Command-line arguments. The task's parameters are appended to the command line as --NAME VALUE.",
+        Unset = "none"
+    )]
     [Form(typeof(ArgumentsRule))]
     public IReadOnlyList<string> Args { get; init; } = [];
 

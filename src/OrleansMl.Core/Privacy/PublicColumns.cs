@@ -90,7 +90,8 @@ public static class PublicColumns
                 "a date column accepts only the keys 'from' and 'to'.",
             not ColumnKind.Date when declared.From is not null =>
                 "'from' and 'to' apply only to date columns. Use 'min' and 'max', or 'values'.",
-            ColumnKind.Text when declared.Min is not null => "a text column accepts only the key 'values'.",
+            ColumnKind.Text when declared.Min is not null =>
+                "a text column accepts only the key 'values'.",
             ColumnKind.Integer
                 when declared.Values.FirstOrDefault(value => !IsInteger(value)) is { } other =>
                 $"the column holds integers, but the value '{other}' is not one.",

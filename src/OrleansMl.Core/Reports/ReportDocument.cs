@@ -44,7 +44,10 @@ public sealed record ReportDocument : IUsesResources
     public string? Label { get; init; }
 
     /// <summary>The columns whose groups get their own metrics.</summary>
-    [Key("The columns to group the rows by. The report shows the metrics of each group.", Unset = "none")]
+    [Key(
+        "The columns to group the rows by. The report shows the metrics of each group.",
+        Unset = "none"
+    )]
     [Text("a column name", 256)]
     [Count(0, 20)]
     public IReadOnlyList<string> Groups { get; init; } = [];

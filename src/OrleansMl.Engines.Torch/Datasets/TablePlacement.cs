@@ -63,9 +63,7 @@ internal sealed class TablePlacement(
                 $"The 'replay' setting needs an in-memory index of all {rows:N0} rows. The index takes {ByteSize.Format(rows * ReplayBytesPerRow)}, which does not fit within {budget}. Raise the memory limit, or train on all rows. To train on all rows, remove 'rows: new', 'replay' and any 'consolidation' setting from the configuration."
             );
 
-        _notes.Add(
-            $"{size}, too much for {budget}. The rows were therefore streamed from disk."
-        );
+        _notes.Add($"{size}, too much for {budget}. The rows were therefore streamed from disk.");
         _notes.Add(
             "Training rows that duplicate held-out rows were not removed, because the rows were streamed. The leakage checks still warn of such an overlap, based on a sample."
         );

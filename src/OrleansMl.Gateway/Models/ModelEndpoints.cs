@@ -47,9 +47,7 @@ internal static class ModelEndpoints
             .WithSummary("Show a model version, by number, alias or 'latest'");
         models
             .MapGet("/{model}/history", ReadHistoryAsync)
-            .WithSummary(
-                "Show how each version of a model scores on older and newer data"
-            )
+            .WithSummary("Show how each version of a model scores on older and newer data")
             .TakesQuery(
                 "limit",
                 $"Maximum number of versions, newest first: 1 to {HistoryReading.Most}; default {HistoryReading.Usual}.",

@@ -66,7 +66,8 @@ internal sealed partial class KeyRingRefresh(
 
         var now = time.GetUtcNow();
         _hasWarned = stored.Keys.Any(entry =>
-            entry.Key.RevokedAt is null && (entry.Key.ExpiresAt is null || entry.Key.ExpiresAt > now)
+            entry.Key.RevokedAt is null
+            && (entry.Key.ExpiresAt is null || entry.Key.ExpiresAt > now)
         );
         if (_hasWarned)
             LogKeysOptional();

@@ -185,7 +185,10 @@ public sealed class LabelFile
         else if (_places[(edit.Row, owner)] is var place && _edits[place] == edit)
             Omit("Lines that repeat an earlier line", line);
         else if (_contradicted.Add(place))
-            Omit("Rows left out because the file has conflicting labels from the same annotator", line);
+            Omit(
+                "Rows left out because the file has conflicting labels from the same annotator",
+                line
+            );
     }
 
     private string DescribeRow(TableBatch batch, int row)

@@ -47,7 +47,8 @@ internal sealed record CheckedGenerativeModel(
                 "the functions overlap too little to estimate their accuracies from the votes",
             (_, true, _) =>
                 "the functions are not independent within a class, which the generative model assumes",
-            (_, _, false) => "the generative model rates too many of the functions as worse than random guessing",
+            (_, _, false) =>
+                "the generative model rates too many of the functions as worse than random guessing",
             _ => null,
         };
         return new(model.Weights, [.. correlated.OrderByDescending(c => c.Correlation)], objection);

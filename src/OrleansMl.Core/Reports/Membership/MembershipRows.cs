@@ -49,7 +49,8 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
             );
             return rows with
             {
-                Dependence = $"the dataset is split by '{group}', but ε covers individual rows, not groups",
+                Dependence =
+                    $"the dataset is split by '{group}', but ε covers individual rows, not groups",
             };
         }
 
@@ -98,7 +99,8 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
         );
         return kept with
         {
-            Dependence = "the dataset has duplicate rows, but ε covers individual rows, not sets of copies",
+            Dependence =
+                "the dataset has duplicate rows, but ε covers individual rows, not sets of copies",
         };
 
         long[] Fingerprints(ReportRows rows)

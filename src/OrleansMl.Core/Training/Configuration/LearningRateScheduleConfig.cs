@@ -30,7 +30,10 @@ public sealed record LearningRateScheduleConfig
     public int StepEpochs { get; init; } = 1;
 
     /// <summary>Step and Exponential: the factor.</summary>
-    [Key("The factor by which the learning rate is multiplied: every step_epochs epochs for type step, and every epoch for type exponential.", For = "step exponential")]
+    [Key(
+        "The factor by which the learning rate is multiplied: every step_epochs epochs for type step, and every epoch for type exponential.",
+        For = "step exponential"
+    )]
     [Range(0, 1, Above = true)]
     public double Gamma { get; init; } = 0.1;
 }

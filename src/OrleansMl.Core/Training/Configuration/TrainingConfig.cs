@@ -42,7 +42,10 @@ public sealed record TrainingConfig : IUsesResources
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>Each row's moment.</summary>
-    [Key("The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time.", Unset = "none")]
+    [Key(
+        "The dataset column with each row's timestamp. The point-in-time join uses it to look up features that change over time.",
+        Unset = "none"
+    )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 

@@ -32,12 +32,16 @@ public sealed record WorkersConfig
     public string Encoding { get; init; } = "int8";
 
     /// <summary>How far the summed change goes.</summary>
-    [Key("The learning rate of the outer optimizer, which applies the workers' averaged update to the shared weights.")]
+    [Key(
+        "The learning rate of the outer optimizer, which applies the workers' averaged update to the shared weights."
+    )]
     [Range(0, 10, Above = true)]
     public double LearningRate { get; init; } = 0.7;
 
     /// <summary>How much of the last sums goes on.</summary>
-    [Key("The Nesterov momentum of the outer optimizer, which applies the workers' averaged update.")]
+    [Key(
+        "The Nesterov momentum of the outer optimizer, which applies the workers' averaged update."
+    )]
     [Range(0, 1, Below = true)]
     public double Momentum { get; init; } = 0.9;
 }
