@@ -35,15 +35,17 @@ internal sealed class RoundFinalizer(RoundFiles files, IUpdateLedger ledger, Rou
         var privacy = RoundPrivacy.Of(ask);
         using var folder = new RoundFolder();
         var made = await StepAsync(ask, form, privacy, folder, cancellationToken);
+        var updates = ask.Leaves.Sum(static leaf => leaf.Updates);
         var result = new CombinedRound
         {
-            Updates = ask.Leaves.Sum(static leaf => leaf.Updates),
+            Updates = updates,
             Base = (await files.PutAsync(made.Base, cancellationToken)).Id,
             ServerState = made.State is null
                 ? null
                 : (await files.PutAsync(made.State, cancellationToken)).Id,
             UpdateNorm = made.UpdateNorm,
-            ClipNorm = privacy?.NextClip(LeafTotals.CountWhole(ask.Leaves)) ?? round.ClipNorm,
+            ClipNorm =
+                privacy?.NextClip(LeafTotals.CountWhole(ask.Leaves), updates) ?? round.ClipNorm,
             // Exact means would tell what the noise hides.
             DeviceMetrics = privacy is { IsCentral: true }
                 ? new Dictionary<string, double>()

@@ -84,15 +84,18 @@ internal sealed class RoundPrivacy
 
     /// <summary>The norm to which the next round's updates are clipped.</summary>
     /// <param name="whole">Updates of this round that were not longer than its own.</param>
-    public double NextClip(int whole)
+    /// <param name="updates">All updates of this round.</param>
+    public double NextClip(int whole, int updates)
     {
         if (_privacy.Adaptive is not { } adaptive)
             return _plan.ClipNorm;
-        Span<long> count = [(long)whole << CountBits];
+        // Each update counts +1/2 if unclipped and -1/2 if clipped, so adding or removing a device changes the count by 1/2.
+        // AdaptiveClip.DeltaNoise assumes this sensitivity.
+        Span<long> count = [((long)whole << CountBits) - ((long)updates << (CountBits - 1))];
         new DiscreteGaussian().Add(count, Math.ScaleB(CountNoise(adaptive), CountBits));
         return AdaptiveClip.Next(
             _plan.ClipNorm,
-            Math.ScaleB((double)count[0], -CountBits) / Denominator,
+            0.5 + (Math.ScaleB((double)count[0], -CountBits) / Denominator),
             adaptive.Quantile,
             adaptive.Rate
         );
