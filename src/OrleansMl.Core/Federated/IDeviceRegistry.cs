@@ -34,6 +34,9 @@ public interface IDeviceRegistry
     /// <summary>Active devices of these label sets (null: all); may be a minute old.</summary>
     Task<long> CountAsync(IReadOnlyList<int>? labelSets, CancellationToken cancellationToken);
 
+    /// <summary>Counts the devices that <see cref="SampleAsync"/> could return, ignoring the draw's count and seed. Not cached: reads all devices.</summary>
+    Task<long> CountEligibleAsync(CohortDraw draw, CancellationToken cancellationToken);
+
     /// <summary>Adds refusals and bytes. An active device that was refused too often is quarantined with it.</summary>
     Task ReportAsync(IReadOnlyList<DeviceReport> reports, CancellationToken cancellationToken);
 

@@ -76,6 +76,23 @@ internal sealed partial class SqlDeviceRegistry
             : labelSets.Distinct().Sum(set => counts.ByLabelSet.GetValueOrDefault(set));
     }
 
+    public async Task<long> CountEligibleAsync(CohortDraw draw, CancellationToken cancellationToken)
+    {
+        if (draw.LabelSets is { Count: 0 })
+            return 0;
+        var counts = await database.QueryAsync(
+            "count devices",
+            $"SELECT count(*) FROM oml_federated_device WHERE {Eligible(draw)}",
+            row => row.GetInt64(0),
+            cancellationToken,
+            ("rho", draw.MostPrivacyRho)
+        );
+        var count = counts[0];
+        foreach (var block in draw.Except.Distinct().Chunk(MaxBlock))
+            count -= (await FindEligibleAsync(draw, [.. block], cancellationToken)).Count;
+        return Math.Max(0, count);
+    }
+
     private async Task<DeviceCounts> CountsAsync(CancellationToken cancellationToken)
     {
         // One reads all devices, the others wait for it.

@@ -79,12 +79,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     {
         lock (_gate)
         {
-            var eligible = Active(draw.LabelSets)
-                .Where(device =>
-                    device.PrivacyRho <= draw.MostPrivacyRho && !draw.Except.Contains(device.Number)
-                )
-                .Select(device => device.Number)
-                .ToArray();
+            var eligible = Eligible(draw);
             new Random(draw.Seed.GetHashCode()).Shuffle(eligible);
             return Task.FromResult<IReadOnlyList<long>>([.. eligible.Take(draw.Count).Order()]);
         }
@@ -95,6 +90,21 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         lock (_gate)
             return Task.FromResult((long)Active(labelSets).Count());
     }
+
+    public Task<long> CountEligibleAsync(CohortDraw draw, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+            return Task.FromResult(Eligible(draw).LongLength);
+    }
+
+    private long[] Eligible(CohortDraw draw) =>
+        [
+            .. Active(draw.LabelSets)
+                .Where(device =>
+                    device.PrivacyRho <= draw.MostPrivacyRho && !draw.Except.Contains(device.Number)
+                )
+                .Select(device => device.Number),
+        ];
 
     public Task ReportAsync(
         IReadOnlyList<DeviceReport> reports,

@@ -53,15 +53,10 @@ public static class FederatedNotes
             yield return "evaluation.devices_every produces no metrics, because secure aggregation and differential privacy hide the devices' metrics. To measure the model, use evaluation.dataset.";
 
         if (
-            spec.Privacy is not { Type: PrivacyKind.Central } privacy
-            || spec.Cohort is not { Selection: CohortSelection.Poisson, Rate: < 1 }
+            spec.Privacy is { Type: PrivacyKind.Central }
+            && spec.Cohort is { Selection: CohortSelection.Poisson, Rate: < 1 }
+            && spec.Seed != 0
         )
-            yield break;
-
-        const string TooLow = "The reported epsilon may be too low.";
-        if (spec.Seed != 0)
-            yield return $"{TooLow} It assumes that nobody knows which devices are sampled, but the job's seed makes the sampling predictable. Remove the seed.";
-        if (spec.Cohort.SitOutRounds > 0 || privacy.DeviceEpsilon > 0)
-            yield return $"{TooLow} It assumes that each device is sampled with probability cohort.rate. When cohort.sit_out_rounds or privacy.device_epsilon excludes some devices, the remaining devices are sampled more often.";
+            yield return "The reported epsilon may be too low. It assumes that nobody knows which devices are sampled, but the job's seed makes the sampling predictable. Remove the seed.";
     }
 }

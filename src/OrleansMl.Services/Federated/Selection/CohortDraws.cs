@@ -34,24 +34,30 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         var population = await devices.CountAsync(sets, cancellationToken);
         if (spec.Selection is CohortSelection.Arrival)
             return new(sets, null, population);
-        var count =
-            spec.Selection is CohortSelection.Poisson
-                ? CountDrawn(population, spec.Rate, new SplitMix64((ulong)seed))
-                : (int)Math.Ceiling(spec.Size * spec.Overprovision);
-        var members =
-            count == 0
-                ? []
-                : await devices.SampleAsync(
-                    new CohortDraw
-                    {
-                        Count = count,
-                        Seed = seed,
-                        LabelSets = sets,
-                        Except = resting,
-                        MostPrivacyRho = FederatedPlanner.MostDeviceRho(job),
-                    },
-                    cancellationToken
-                );
+        var draw = new CohortDraw
+        {
+            Count = (int)Math.Ceiling(spec.Size * spec.Overprovision),
+            Seed = seed,
+            LabelSets = sets,
+            Except = resting,
+            MostPrivacyRho = FederatedPlanner.MostDeviceRho(job),
+        };
+        if (spec.Selection is CohortSelection.Poisson)
+        {
+            // Counting excluded devices would sample the others more often than the privacy accountant assumes.
+            var eligible =
+                resting.Count > 0 || double.IsFinite(draw.MostPrivacyRho)
+                    ? await devices.CountEligibleAsync(draw, cancellationToken)
+                    : population;
+            // The registry picks the members with the seed itself, and their number must be independent of that choice.
+            var random = new SplitMix64(~(ulong)seed);
+            draw = draw with { Count = CountDrawn(eligible, spec.Rate, random) };
+            // A private round divides its sum by the expected cohort size. SCAFFOLD, which is never private, needs all devices.
+            if (job.Privacy is not null)
+                population = eligible;
+        }
+
+        var members = draw.Count == 0 ? [] : await devices.SampleAsync(draw, cancellationToken);
         return new(sets, members, population);
     }
 
