@@ -108,6 +108,11 @@ public sealed class JobResumeTests
         var done = await world.WaitAsync("phones", FederatedJobPhase.Succeeded);
 
         Assert.Equal(ended.Version.Value.Version + 1, done.Version!.Value.Version);
+        // The strategy continues with the state that the first round left.
+        Assert.Equal(
+            ScriptedWork.Artifact($"state {second.Round.Base}"),
+            world.Work.Asked.First(ask => ask.Round.Round == 3).ServerState
+        );
         await Assert.ThrowsAsync<ConflictException>(() =>
             world.Job("phones").ResumeAsync(GrainCluster.Cancel)
         );

@@ -321,13 +321,13 @@ internal sealed partial class FederatedJobGrain
     }
 
     /// <summary>
-    /// Ends the job and keeps its latest weights for further training. A failed job also keeps the strategy's state, so
-    /// that it can resume.
+    /// Ends the job and keeps its latest weights for further training. A failed or cancelled job also keeps the
+    /// strategy's state, so that it can resume.
     /// </summary>
     private async Task EndAsync(FederatedJobState state, FederatedJobPhase phase, string? error)
     {
         var kept = state.Bases.TakeLast(1).ToArray();
-        var server = phase is FederatedJobPhase.Failed ? state.ServerState : null;
+        var server = phase is FederatedJobPhase.Succeeded ? null : state.ServerState;
         await TransitionAsync(
             state with
             {
