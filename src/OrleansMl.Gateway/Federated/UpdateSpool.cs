@@ -57,7 +57,7 @@ internal sealed class UpdateSpool : IDisposable
         if (Find(task, content) is { } same && same.Total == total)
             return same;
         throw new ConflictException(
-            $"Device {task.Device} started uploading two updates at the same time. Send a HEAD request to see how many bytes the server has received."
+            $"Device {task.Device} started uploading two different updates at the same time. Upload one update at a time."
         );
     }
 

@@ -12,7 +12,9 @@ public sealed record PrivacyConfig
     public required double Epsilon { get; init; }
 
     /// <summary>The target δ.</summary>
-    [Key("The probability with which the bound may fail. Keep it below 1 / training rows.")]
+    [Key(
+        "The probability that the privacy loss exceeds epsilon. Keep it below 1 divided by the number of training rows."
+    )]
     [Range(1e-10, 0.01)]
     public double Delta { get; init; } = 1e-5;
 

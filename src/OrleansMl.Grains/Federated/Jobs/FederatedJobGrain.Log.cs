@@ -30,7 +30,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Debug,
-        Message = "Federated job {Job}: round {Round} opens for {Target} devices with {Leaves} leaves."
+        Message = "Federated job {Job}: round {Round} opens for {Target} devices with {Leaves} aggregators."
     )]
     private static partial void LogOpened(
         ILogger logger,
@@ -66,7 +66,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Federated job {Job}, {Phase}, round {RoundPhase}: a step failed; will retry."
+        Message = "Federated job {Job} could not complete its current step (job phase: {Phase}, round phase: {RoundPhase}); will retry."
     )]
     private static partial void LogAdvanceFailed(
         ILogger logger,
@@ -78,7 +78,7 @@ internal sealed partial class FederatedJobGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Leaf {Leaf} did not confirm the close request; will retry."
+        Message = "Aggregator {Leaf} did not confirm that it stopped accepting updates; will retry."
     )]
     private static partial void LogSealFailed(ILogger logger, Exception error, string leaf);
 

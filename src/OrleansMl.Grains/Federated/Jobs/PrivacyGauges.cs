@@ -70,12 +70,12 @@ internal sealed class PrivacyGauges : IDisposable
         var meter = new Meter(GrainTelemetry.Name);
         Gauge(
             "oml.federated.privacy.epsilon",
-            "Epsilon that a running job has spent, at its delta",
+            "Privacy budget (epsilon) that a running job has spent so far",
             static budget => budget.Spent
         );
         Gauge(
             "oml.federated.privacy.budget",
-            "Epsilon that a running job may spend, at its delta",
+            "Total privacy budget (epsilon) of a running job",
             static budget => budget.Epsilon
         );
         return meter;

@@ -206,7 +206,7 @@ internal sealed partial class RoundLeafGrain
         if (quantizer.LargestWeight(updates, noise) < maxWeight)
             return $"{updates} updates were received, and their sum could overflow the {quantizer.RingBits}-bit integers used for secure aggregation. Use a smaller cohort, or set secure.ring_bits: 64.";
         if (weight < updates || weight > updates * maxWeight)
-            return $"the weights of {updates} updates add up to {weight}, expected {updates} to {updates * maxWeight}. At least one device sent an invalid masked update.";
+            return $"the example counts of {updates} updates add up to {weight}, but the total must be between {updates} and {updates * maxWeight}. At least one device sent an invalid masked update.";
         return null;
     }
 
@@ -224,7 +224,7 @@ internal sealed partial class RoundLeafGrain
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The secure aggregation state of '{Job}' round {Round} leaf {Leaf} could not be read; devices are instructed to retry."
+        Message = "The secure aggregation state of aggregator {Leaf} in round {Round} of job '{Job}' could not be read; devices are instructed to retry."
     )]
     private static partial void LogStepsUnread(
         ILogger logger,

@@ -344,7 +344,7 @@ internal sealed partial class RoundLeafGrain(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "An update for '{Job}' round {Round} leaf {Leaf} could not be stored; the device is instructed to resend it."
+        Message = "In round {Round} of job '{Job}', aggregator {Leaf} could not store an update; the device is instructed to resend it."
     )]
     private static partial void LogWriteFailed(
         ILogger logger,
@@ -356,7 +356,7 @@ internal sealed partial class RoundLeafGrain(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "Leaf {Leaf} of '{Job}' round {Round} could not be sealed; the job will retry."
+        Message = "In round {Round} of job '{Job}', aggregator {Leaf} could not be closed; the job will retry."
     )]
     private static partial void LogSealFailed(
         ILogger logger,

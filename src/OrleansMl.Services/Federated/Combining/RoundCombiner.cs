@@ -72,7 +72,7 @@ public static class RoundCombiner
             if (strategy.Sums > 1 || noise is not null)
                 throw new ArgumentException(
                     noise is not null
-                        ? "Robust aggregation cannot be combined with differential privacy noise."
+                        ? "Robust aggregation cannot be combined with central differential privacy."
                         : $"Robust aggregation cannot be combined with the strategy {strategy.Name}, which sends extra tensors with each update.",
                     nameof(rule)
                 );

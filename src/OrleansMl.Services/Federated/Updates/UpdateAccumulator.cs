@@ -148,7 +148,7 @@ internal sealed partial class UpdateAccumulator(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The update of device {Device} could not be added to '{Job}' round {Round} leaf {Leaf} yet; will retry when the leaf is sealed."
+        Message = "In round {Round} of job '{Job}', aggregator {Leaf} could not add the update of device {Device} to its sum; will retry when the round closes."
     )]
     private static partial void LogFoldFailed(
         ILogger logger,
@@ -161,7 +161,7 @@ internal sealed partial class UpdateAccumulator(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The ledger of '{Job}' round {Round} leaf {Leaf} could not be read; will retry when the leaf is sealed."
+        Message = "In round {Round} of job '{Job}', aggregator {Leaf} could not read its accepted updates from the database; will retry when the round closes."
     )]
     private static partial void LogCatchUpFailed(
         ILogger logger,
