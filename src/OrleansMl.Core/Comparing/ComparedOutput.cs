@@ -179,7 +179,7 @@ internal sealed record ComparedOutput(
         if (
             Truth.Kind is ColumnKind.Boolean
             && answer is { Probabilities: null, Label: { } predicted }
-            && ClassSpelling.ReadBoolean(predicted) is { } value
+            && BooleanText.Read(predicted) is { } value
             && label == CategoryText.Of(Truth, value)
         )
             return predicted;

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Labeling;
 
@@ -49,17 +50,16 @@ public sealed class LabelClasses
         if (_indexes.TryGetValue(label, out var index) && Names[index] == label)
             return index;
 
-        string[] spellings = label switch
-        {
-            "true" => ["true", "yes", "1"],
-            "false" => ["false", "no", "0"],
-            _ => [],
-        };
-        return
-            Names.FirstOrDefault(name => spellings.Contains(name, StringComparer.OrdinalIgnoreCase))
-                is { } match
-            ? Find(match)
-            : null;
+        if (!bool.TryParse(label, out var value))
+            return null;
+
+        // A single letter needs its opposite: F means false among T and F, but not among M and F.
+        var hasOpposite = Names.Any(name => BooleanText.Read(name) == !value);
+        var match = Names
+            .Where(name => BooleanText.Read(name) == value)
+            .Where(name => hasOpposite || name.Length > 1 || char.IsDigit(name[0]))
+            .MaxBy(name => name.Length);
+        return match is null ? null : Find(match);
     }
 
     /// <summary>Converts a column of votes or labels. Missing values become <see cref="None"/>.</summary>

@@ -39,6 +39,15 @@ public sealed class OutputReaderTests
         Assert.Equal([0.25, 0.75, 0.75, 0.25], predictions.Probabilities!);
     }
 
+    [Fact]
+    public void Booleans_match_classes_that_are_named_in_another_language()
+    {
+        var reader = Reader(ColumnKind.Boolean, ["Ja", "Nein"], width: 2);
+        var labels = new ColumnBatch { Booleans = [true, false] };
+
+        Assert.Equal((0, 1), (reader.ReadTruth(labels, 0), reader.ReadTruth(labels, 1)));
+    }
+
     private static OutputReader Reader(ColumnKind truth, string[] classes, int width)
     {
         var version = new ModelVersionSnapshot

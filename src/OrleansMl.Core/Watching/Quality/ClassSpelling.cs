@@ -5,20 +5,6 @@ namespace OrleansMl.Core.Watching.Quality;
 /// <summary>Matches a true label to a model's class when the two are spelled differently, such as <c>yes</c> and <c>true</c>.</summary>
 internal static class ClassSpelling
 {
-    // The dataset import also reads these words as booleans.
-    private static readonly string[] True =
-    [
-        "ja",
-        "j",
-        "oui",
-        "sí",
-        "si",
-        "wahr",
-        "vrai",
-        "verdadero",
-    ];
-    private static readonly string[] False = ["nein", "nee", "non", "falsch", "faux", "falso"];
-
     /// <summary>Returns the model's spelling of a label, or the label itself if it matches no class of the prediction.</summary>
     public static string Match(PredictedValue prediction, string label)
     {
@@ -29,32 +15,25 @@ internal static class ClassSpelling
             // The other classes are unknown here, and 'N' and 'F' may be two of them.
             var isSame =
                 (bool.TryParse(predicted, out _) || bool.TryParse(label, out _))
-                && ReadBoolean(predicted) is not null
-                && ReadBoolean(predicted) == ReadBoolean(label);
+                && BooleanText.Read(predicted) is not null
+                && BooleanText.Read(predicted) == BooleanText.Read(label);
             return isSame || WithoutZeroFraction(label) == predicted ? predicted : label;
         }
 
         if (probabilities.ContainsKey(label))
             return label;
-        if (probabilities.Count == 2 && ReadBoolean(label) is { } value)
+        if (probabilities.Count == 2 && BooleanText.Read(label) is { } value)
         {
             var (first, second) = (probabilities.Keys.First(), probabilities.Keys.Last());
-            if (ReadBoolean(first) is { } isFirstTrue && ReadBoolean(second) == !isFirstTrue)
+            if (
+                BooleanText.Read(first) is { } isFirstTrue
+                && BooleanText.Read(second) == !isFirstTrue
+            )
                 return value == isFirstTrue ? first : second;
         }
 
         var integer = WithoutZeroFraction(label);
         return probabilities.ContainsKey(integer) ? integer : label;
-    }
-
-    /// <summary>Reads a word for true or false, in any letter case; null if it is neither.</summary>
-    public static bool? ReadBoolean(string text)
-    {
-        if (True.Contains(text, StringComparer.OrdinalIgnoreCase))
-            return true;
-        return False.Contains(text, StringComparer.OrdinalIgnoreCase)
-            ? false
-            : BooleanText.Read(text);
     }
 
     // pandas turns 1 into 1.0 in a column with missing values.

@@ -1,34 +1,19 @@
+using OrleansMl.Core.Serving.Rows;
+
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
-/// <summary>Pairs of words for false and true.</summary>
+/// <summary>Recognizes a column's values as words for false and true.</summary>
 internal static class BooleanWords
 {
     private const int Plain = 2;
-
-    private static readonly (string False, string True)[] Pairs =
-    [
-        ("false", "true"),
-        ("no", "yes"),
-        ("n", "y"),
-        ("f", "t"),
-        ("off", "on"),
-        ("nein", "ja"),
-        ("n", "j"),
-        ("nee", "ja"),
-        ("non", "oui"),
-        ("no", "sí"),
-        ("no", "si"),
-        ("falsch", "wahr"),
-        ("faux", "vrai"),
-        ("falso", "verdadero"),
-    ];
 
     /// <summary>The pair that two values are, false first, in their own spelling; null where they are none.</summary>
     /// <param name="first">A value.</param>
     /// <param name="second">Another; null where the column has but one, which suffices of the plainest words.</param>
     public static (string False, string True)? Of(string first, string? second)
     {
-        foreach (var (no, yes) in second is null ? Pairs.AsSpan(0, Plain) : Pairs)
+        var pairs = second is null ? BooleanText.Pairs[..Plain] : BooleanText.Pairs;
+        foreach (var (no, yes) in pairs)
         {
             if (Is(first, no) && (second is null || Is(second, yes)))
                 return (first, second ?? Like(yes, first));
@@ -39,21 +24,14 @@ internal static class BooleanWords
     }
 
     /// <summary>Whether a column's only value may turn out to be one of a pair.</summary>
-    public static bool IsHalf(string word) => Pairs.Any(p => Is(word, p.False) || Is(word, p.True));
+    public static bool IsHalf(string word) => BooleanText.ReadWord(word) is not null;
 
     /// <summary>Reads any of the words, and 1 and 0.</summary>
     public static bool TryParse(ReadOnlySpan<char> cell, out bool value)
     {
-        value = cell is "1";
-        if (value || cell is "0")
-            return true;
-        foreach (var (no, yes) in Pairs)
-        {
-            value = cell.Equals(yes, StringComparison.OrdinalIgnoreCase);
-            if (value || cell.Equals(no, StringComparison.OrdinalIgnoreCase))
-                return true;
-        }
-        return false;
+        var read = cell is "0" or "1" ? BooleanText.Read(cell) : BooleanText.ReadWord(cell);
+        value = read == true;
+        return read is not null;
     }
 
     private static bool Is(string word, string other) =>

@@ -1,0 +1,26 @@
+using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Serving.Rows;
+
+namespace OrleansMl.Core.Tests.Serving;
+
+public sealed class BooleanTextTests
+{
+    [Fact]
+    public void Every_pair_that_an_import_accepts_is_recognized_as_categories_and_as_classes()
+    {
+        foreach (var (no, yes) in BooleanText.Pairs)
+        {
+            var known = new KnownValues([no, yes]);
+            var classes = new LabelClasses([no, yes]);
+
+            Assert.Equal(yes, System.Text.Encoding.UTF8.GetString(known.Truth(true) ?? []));
+            Assert.Equal(no, System.Text.Encoding.UTF8.GetString(known.Truth(false) ?? []));
+            Assert.Equal((short)1, classes.FindPredicted("true"));
+            Assert.Equal((short)0, classes.FindPredicted("false"));
+        }
+    }
+
+    [Fact]
+    public void A_letter_without_its_opposite_is_not_a_boolean_class() =>
+        Assert.Null(new LabelClasses(["M", "F"]).FindPredicted("false"));
+}
