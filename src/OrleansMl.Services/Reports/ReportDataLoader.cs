@@ -32,7 +32,7 @@ internal sealed class ReportDataLoader(
     {
         var (version, dataset) = (subject.Version, subject.Dataset!);
         var target = ReportTarget.Of(version, dataset, request.Label);
-        var selection = RowSelection.Of(version, dataset, request.Split);
+        var selection = RowSelection.Of(version, dataset, request.Split, subject.Originals);
         var reader = new OutputReader(version, target);
         using var inputs = await MatchAsync(version, dataset, target, stop);
 

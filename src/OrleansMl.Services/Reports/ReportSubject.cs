@@ -24,6 +24,9 @@ internal sealed record ReportSubject(
     /// <summary>The training data of an imported model that is evaluated on other rows; null if it is unknown or has other columns.</summary>
     public DatasetManifest? Training { get; private init; }
 
+    /// <summary>The versions that the training rows and the evaluated rows were copied from; null if that is unknown.</summary>
+    public (DatasetVersionId Training, DatasetVersionId Evaluated)? Originals { get; private init; }
+
     /// <summary>Resolves and checks a request.</summary>
     /// <exception cref="NotFoundException">The model or the dataset does not exist.</exception>
     /// <exception cref="InvalidInputException">The request names no dataset for an imported model, or a column or split that the dataset lacks.</exception>
@@ -67,13 +70,15 @@ internal sealed record ReportSubject(
                 $"dataset '{reference.Name}' is private, so its rows cannot be reported on; name another dataset (--data)"
             );
 
-        var split = RowSelection.Of(version, dataset, request.Split).Split;
+        var originals = await FindOriginalsAsync(dataset.Id);
+        var split = RowSelection.Of(version, dataset, request.Split, originals).Split;
         var evaluation = new EvaluateDocument
         {
             Model = request.Model,
             Dataset = request.Dataset,
             Split = split,
         };
+        var requested = dataset.Id;
         dataset = await UnseenRows.ChooseAsync(
             grains,
             dataset,
@@ -90,6 +95,7 @@ internal sealed record ReportSubject(
             ReportTarget.RequireColumn(dataset, "groups", group);
         return new(version, dataset, null)
         {
+            Originals = dataset.Id == requested ? originals : await FindOriginalsAsync(dataset.Id),
             Training = await FindTrainingAsync(
                 grains,
                 version,
@@ -98,6 +104,18 @@ internal sealed record ReportSubject(
                 cancellationToken
             ),
         };
+
+        Task<(DatasetVersionId Training, DatasetVersionId Evaluated)?> FindOriginalsAsync(
+            DatasetVersionId evaluated
+        ) =>
+            OriginalDatasets.FindAsync(
+                version,
+                evaluated,
+                async id =>
+                    await grains
+                        .GetGrain<IDatasetGrain>(id.Name)
+                        .DescribeVersionAsync(id.Version, cancellationToken)
+            );
     }
 
     private static async Task<DatasetManifest?> FindTrainingAsync(
@@ -112,7 +130,7 @@ internal sealed record ReportSubject(
         if (
             version.Lineage is not { Config: null, Dataset: { } id }
             || id.Name == dataset.Id.Name
-            || RowSelection.Of(version, dataset, split).MembershipObstacle is null
+            || RowSelection.Of(version, dataset, split, originals: null).MembershipObstacle is null
         )
             return null;
 

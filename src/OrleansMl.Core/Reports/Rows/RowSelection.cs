@@ -20,11 +20,16 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
     public bool HasTraining => Split is "test" or "validation";
 
     /// <summary>Chooses the rows.</summary>
+    /// <param name="version">The model.</param>
+    /// <param name="dataset">The evaluated dataset.</param>
+    /// <param name="split">The requested split; null for the default.</param>
+    /// <param name="originals">The versions that the training rows and the evaluated rows were copied from, with their splits; null if that is unknown.</param>
     /// <exception cref="InvalidInputException">The requested split is empty.</exception>
     public static RowSelection Of(
         ModelVersionSnapshot version,
         DatasetManifest dataset,
-        string? split
+        string? split,
+        (DatasetVersionId Training, DatasetVersionId Evaluated)? originals
     )
     {
         if (split is not null && CountRows(dataset, split) == 0)
@@ -38,15 +43,26 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
         if (dataset.Id == lineage.Dataset || dataset.Id == lineage.Data?.Source)
             return OfTrainingDataset(version, dataset, split);
 
-        var isLaterVersion = dataset.Id.Name == (lineage.Data?.Source ?? lineage.Dataset)?.Name;
+        var trained = lineage.Data?.Source ?? lineage.Dataset;
+        var obstacle = $"the report evaluates {dataset.Id}, not the model's training dataset";
+        if (originals is { } same && same.Training == same.Evaluated)
+        {
+            var selection = OfTrainingDataset(version, dataset, split);
+            return selection with
+            {
+                MembershipObstacle = obstacle,
+                Note =
+                    $"The model was trained on {trained}, which shares its rows and splits with {dataset.Id}. {selection.Note}".TrimEnd(),
+            };
+        }
+
+        var isLaterVersion =
+            dataset.Id.Name == trained?.Name
+            || (originals is { } related && related.Training.Name == related.Evaluated.Name);
         var hasTestRows =
             CountRows(dataset, "test") > 0
             && (isLaterVersion || dataset.Splits.Kind is SplitKind.Given);
-        return new(
-            split ?? (hasTestRows ? "test" : All),
-            IsHeldOut: null,
-            $"the report evaluates {dataset.Id}, not the model's training dataset"
-        );
+        return new(split ?? (hasTestRows ? "test" : All), IsHeldOut: null, obstacle);
     }
 
     /// <summary>Counts the rows of a split.</summary>
