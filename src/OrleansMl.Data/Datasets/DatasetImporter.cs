@@ -29,6 +29,8 @@ internal sealed class DatasetImporter(
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
         using var run = new ImportRun(request, limits, directory.Path, progress);
         var result = await ImportAsync(run, request, cancellationToken);
+        if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
+            result = result with { Reading = [.. result.Reading, warning] };
         if (!SplitColumns.DecideSplits(result.Splits))
             return result;
 

@@ -64,6 +64,24 @@ public static class SplitColumns
         );
     }
 
+    /// <summary>Returns a warning if an append replaces its parent's split options; otherwise null.</summary>
+    /// <param name="resolved">The result of <see cref="Resolve"/>.</param>
+    /// <param name="parent">The version that rows are appended to; null for an import.</param>
+    public static string? DescribeChange(SplitPolicy resolved, DatasetManifest? parent)
+    {
+        ArgumentNullException.ThrowIfNull(resolved);
+        if (parent is null || WithoutBoundaries(resolved) == WithoutBoundaries(parent.Splits))
+            return null;
+        return $"warning: this append changes the split options of {parent.Id} from ({DescribeFully(parent.Splits)}) to ({DescribeFully(resolved)}). Existing rows stay in their splits. The appended rows and later appends use the new options, so a copy of a training row can end up in the test split. To keep a dataset's split options, omit them when you append.";
+
+        static string DescribeFully(SplitPolicy policy) =>
+            FormattableString.Invariant(
+                $"{Describe(policy)}, validation {policy.Validation}, test {policy.Test}"
+            )
+            + (policy.StratifyBy is null ? "" : $", stratified by '{policy.StratifyBy}'")
+            + (policy.Column is null ? "" : $", split column '{policy.Column}'");
+    }
+
     /// <summary>Describes a policy in a few words: <c>time column 'day', group column 'shop'</c>.</summary>
     public static string Describe(SplitPolicy policy)
     {
