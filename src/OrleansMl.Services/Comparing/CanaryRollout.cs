@@ -23,6 +23,28 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         CancellationToken stop
     )
     {
+        var serving = grains.GetGrain<IModelServingGrain>(found.Model.Name);
+        var now = await GrainRetry.CallAsync(() => serving.GetAsync(stop), time, stop);
+        if (RemovedRouting.Describe(now.Policy.Traffic, work.Checkpoint) is not { } removed)
+            return await RollOutAsync(work, found, keys, stop);
+
+        // A later attempt no longer finds the setting in the policy.
+        await work.ReportAsync(
+            0,
+            keys.Steps.Count,
+            "canary steps",
+            RemovedRouting.AddTo(found, removed)
+        );
+        return RemovedRouting.AddTo(await RollOutAsync(work, found, keys, stop), removed);
+    }
+
+    private async Task<PromotedVersion> RollOutAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromotedVersion found,
+        CanaryKeys keys,
+        CancellationToken stop
+    )
+    {
         var (model, version) = (found.Model.Name, found.Model.Version);
         try
         {
