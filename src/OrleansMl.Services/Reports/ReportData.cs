@@ -16,4 +16,7 @@ internal sealed record ReportData(
 {
     /// <summary>Notes on the sampling, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The rows that were left out for their labels; null if there are none.</summary>
+    public StrayLabels? Stray { get; init; }
 }

@@ -76,6 +76,7 @@ internal sealed class ReportDataLoader(
             stop
         );
         var unlabeled = samples[0].RowNumbers.Count - rows[0].Count;
+        var stray = StrayLabels.Remove(reader, rows);
         string?[] notes =
         [
             selection.Note,
@@ -104,6 +105,7 @@ internal sealed class ReportDataLoader(
         )
         {
             Notes = [.. notes.OfType<string>()],
+            Stray = stray,
         };
     }
 

@@ -140,6 +140,15 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
                 "Correct these labels, or train the model with these classes."
             );
 
+        if (data.Stray is { } stray)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "unknown_labels",
+                $"Some rows have a label that is not one of the model's two classes: {Quote(stray.Labels)}. All metrics leave these rows out.",
+                $"{stray.Rows:N0} of {stray.Total:N0} rows",
+                "Correct these labels, or train the model with these classes."
+            );
+
         if (evaluated.Imputed > 0)
             general.AddNote(
                 $"{evaluated.Imputed:N0} missing values were imputed, as in batch scoring."

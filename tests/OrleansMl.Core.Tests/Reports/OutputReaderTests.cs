@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 
 namespace OrleansMl.Core.Tests.Reports;
@@ -46,6 +47,34 @@ public sealed class OutputReaderTests
         var labels = new ColumnBatch { Booleans = [true, false] };
 
         Assert.Equal((0, 1), (reader.ReadTruth(labels, 0), reader.ReadTruth(labels, 1)));
+    }
+
+    [Theory]
+    [InlineData(1, 39, 2)]
+    [InlineData(3, 40, 3)]
+    public void A_few_stray_labels_do_not_make_a_binary_model_multiclass(
+        int strays,
+        int kept,
+        int classes
+    )
+    {
+        var reader = Reader(ColumnKind.Text, ["cat", "dog"], width: 2);
+        var all = Enumerable.Range(0, 40).ToArray();
+        var labels = new ColumnBatch { Texts = [.. all.Select(i => i < strays ? "dgo" : "dog")] };
+        List<ReportRows> samples =
+        [
+            ReportRows.Empty with
+            {
+                Targets = [.. all.Select(row => reader.ReadTruth(labels, row))],
+                RowNumbers = [.. all.Select(row => (long)row)],
+            },
+        ];
+
+        var stray = StrayLabels.Remove(reader, samples);
+
+        Assert.Equal(kept, samples[0].Count);
+        Assert.Equal(40 - kept, stray?.Rows ?? 0);
+        Assert.Equal(classes, reader.Read([Scores(2, 0.5f, 0.5f)]).Probabilities!.Length);
     }
 
     private static OutputReader Reader(ColumnKind truth, string[] classes, int width)

@@ -83,6 +83,14 @@ internal sealed class OutputReader
         return text is null ? double.NaN : IndexOfTruth(text);
     }
 
+    /// <summary>Removes the labels that are not classes of the model. No row may refer to them afterwards.</summary>
+    public void ForgetOtherLabels()
+    {
+        _classes.RemoveRange(ModelClassCount, _classes.Count - ModelClassCount);
+        foreach (var (label, _) in _indices.Where(pair => pair.Value >= ModelClassCount).ToList())
+            _indices.Remove(label);
+    }
+
     /// <summary>Reads the predictions of a batch.</summary>
     public ReportPredictions Read(IReadOnlyList<InferenceTensor> outputs)
     {
