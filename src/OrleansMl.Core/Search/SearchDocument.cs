@@ -125,7 +125,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). If unset, trials on smaller tables are pruned after any fold at which an earlier trial clearly leads.",
+        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). If this key is omitted and the table has fewer than 5,000 rows, a trial is pruned as soon as an earlier trial is clearly better on the same folds.",
         Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }

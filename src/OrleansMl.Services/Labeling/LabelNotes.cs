@@ -48,7 +48,7 @@ internal static class LabelNotes
             .Range(0, human.Labels.Length)
             .Count(row => human.Labels[row] >= 0 && human.Splits[row] == DatasetSplits.Test);
         return rows >= ProbabilisticLabels.MinHumanTestRows
-            ? $"People labeled {rows:N0} test rows. The label model did not use them, and test metrics will use only them."
+            ? $"People labeled {rows:N0} test rows. The label model was not fitted to these labels. Test metrics will be computed on these rows only."
             : $"People labeled {rows} of the test rows, and at least {ProbabilisticLabels.MinHumanTestRows} are needed to measure a model's true accuracy.";
     }
 }

@@ -17,7 +17,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>Its name. Metrics are named after it, and in a promotion rule '-' is a minus.</summary>
     [Key(
-        "The feature's name. The served model's output has the same name. The names of the feature's parameters and metrics use it as a prefix."
+        "The feature's name. The served model's output has the same name. The names of the feature's parameters use it as a prefix. With several outputs, metric names start with this name, as in label_accuracy."
     )]
     [Text(
         "a name of 1 to 64 letters, digits and '_', beginning with a letter or '_'",
