@@ -47,7 +47,7 @@ internal sealed class SqlSecureMessages : ISecureMessages, IAsyncDisposable
         CancellationToken cancellationToken
     ) =>
         await _database.TransactAsync(
-            "read the steps of a leaf",
+            "read the secure aggregation steps of a round",
             async (connection, token) =>
             {
                 (string, object?)[] which = [("job", job), ("round", round), ("leaf", leaf)];

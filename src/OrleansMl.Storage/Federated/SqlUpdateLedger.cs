@@ -52,7 +52,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
     // A leaf that was never opened gets its row here, so that nothing can open it after the fence.
     public Task FenceAsync(string job, int round, int leaf, CancellationToken cancellationToken) =>
         _database.RunAsync(
-            "fence a leaf",
+            "close an aggregator",
             $"INSERT INTO oml_federated_leaf (job, round, leaf, phase, step, result) VALUES (@job, @round, @leaf, {Fenced}, -1, '') ON CONFLICT (job, round, leaf) DO UPDATE SET phase = {Fenced} WHERE oml_federated_leaf.phase = {Open}",
             cancellationToken,
             ("job", job),
@@ -67,7 +67,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
         CancellationToken cancellationToken
     ) =>
         _database.TransactAsync(
-            "seal a leaf",
+            "store the result of an aggregator",
             async (connection, token) =>
             {
                 (string, object?)[] leaf = [("job", job), ("round", round), ("leaf", result.Leaf)];
@@ -100,7 +100,7 @@ internal sealed partial class SqlUpdateLedger : IUpdateLedger, IAsyncDisposable
         CancellationToken cancellationToken
     ) =>
         await _database.QueryAsync(
-            "read sealed leaves",
+            "read the results of aggregators",
             "SELECT result FROM oml_federated_leaf WHERE job = @job AND round = @round AND result <> '' ORDER BY leaf",
             row => DatabaseText.Parse<LeafResult>(row.GetString(0)),
             cancellationToken,
