@@ -20,6 +20,9 @@ internal sealed record ComparedSide(
     /// <summary>The columns in which missing values were imputed so far; null: there are none.</summary>
     public IReadOnlyList<ImputedColumn>? Imputed { get; private set; }
 
+    /// <summary>Whether the version has scored any row so far.</summary>
+    public bool HasScored { get; set; }
+
     /// <summary>Counts imputed cells.</summary>
     public void CountImputed(IReadOnlyList<CellNote> cells)
     {

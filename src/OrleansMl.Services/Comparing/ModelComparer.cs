@@ -260,7 +260,8 @@ public sealed class ModelComparer(
         CancellationToken cancellationToken
     )
     {
-        var answered = await calls.ScoreAsync(side.Model, rows, cancellationToken);
+        var answered = await calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken);
+        side.HasScored |= answered.Rows.Length > 0;
         side.CountImputed(answered.Imputed);
         return [.. side.Outputs.Select(Judge)];
 

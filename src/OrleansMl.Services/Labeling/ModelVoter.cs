@@ -20,6 +20,8 @@ internal sealed class ModelVoter(
 {
     private const int RowsPerCall = 1_024;
 
+    private bool _hasScored;
+
     public override int Vote(
         IReadOnlyList<ColumnBatch> columns,
         Span<short> votes,
@@ -56,10 +58,16 @@ internal sealed class ModelVoter(
         var batch = await inputs.JoinAsync(columns, rows, cancellationToken);
         foreach (var part in Enumerable.Range(0, rows).Chunk(RowsPerCall))
         {
-            var scored = await calls.ScoreAsync(model, batch.Read(part), cancellationToken);
+            var scored = await calls.ScoreAsync(
+                model,
+                batch.Read(part),
+                _hasScored,
+                cancellationToken
+            );
             if (scored.Rows.Length == 0)
                 continue;
 
+            _hasScored = true;
             var values = PredictedValues.Read(inputs.Signature, scored.Outputs);
             if (values.Count != scored.Rows.Length)
                 throw new InvalidInputException(

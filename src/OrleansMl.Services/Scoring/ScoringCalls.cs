@@ -37,15 +37,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         CancellationToken cancellationToken
     ) => CallAsync(model, inputs, isJoined: false, imputed: null, cancellationToken);
 
-    /// <summary>Scores rows of a table, whose features <see cref="RowInputs"/> has joined.</summary>
-    /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
-    public Task<PredictedBatch> ScoreAsync(
-        ModelVersionId model,
-        InputRows rows,
-        CancellationToken cancellationToken
-    ) => ScoreAsync(model, rows, hasScored: false, cancellationToken);
-
-    /// <summary>Scores rows of a table. If the model <paramref name="hasScored"/> earlier rows, it may reject all of these.</summary>
+    /// <summary>Scores rows of a table, whose features <see cref="RowInputs"/> has joined. If the model <paramref name="hasScored"/> earlier rows, it may reject all of these.</summary>
     /// <exception cref="UnavailableException">The version was unavailable in several attempts.</exception>
     public Task<PredictedBatch> ScoreAsync(
         ModelVersionId model,

@@ -74,7 +74,12 @@ internal sealed class PredictionStream(
                         route,
                         new InferenceRequest { Inputs = read.Tensors }
                     );
-                var answered = await _calls.ScoreAsync(version, read, aborted);
+                var answered = await _calls.ScoreAsync(
+                    version,
+                    read,
+                    context.Response.HasStarted,
+                    aborted
+                );
                 var response = new InferenceResponse
                 {
                     Model = version.Name,
