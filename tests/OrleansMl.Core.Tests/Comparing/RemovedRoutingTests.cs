@@ -23,7 +23,11 @@ public sealed class RemovedRoutingTests
         var checkpoint = RemovedRouting.AddTo(found, sentence);
 
         Assert.Contains("'split'", checkpoint.Reason, StringComparison.Ordinal);
-        Assert.Contains("'bandit'", RemovedRouting.Describe(bandit, null), StringComparison.Ordinal);
+        Assert.Contains(
+            "'bandit'",
+            RemovedRouting.Describe(bandit, null),
+            StringComparison.Ordinal
+        );
         Assert.Equal(sentence, RemovedRouting.Describe(new TrafficPolicy(), checkpoint));
         Assert.Equal(checkpoint, RemovedRouting.AddTo(checkpoint, sentence));
         Assert.Null(RemovedRouting.Describe(new TrafficPolicy(), found));

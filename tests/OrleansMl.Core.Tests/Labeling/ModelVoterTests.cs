@@ -41,6 +41,10 @@ public sealed class ModelVoterTests
         Assert.All(votes, vote => Assert.Equal(LabelClasses.None, vote));
 
         int Vote(double first, double second) =>
-            voter.Vote([new ColumnBatch { Numbers = [first, second] }], votes, PipelineWorld.Cancel);
+            voter.Vote(
+                [new ColumnBatch { Numbers = [first, second] }],
+                votes,
+                PipelineWorld.Cancel
+            );
     }
 }
