@@ -258,6 +258,45 @@ public sealed class FederatedJobRulesTests
     }
 
     [Fact]
+    public async Task Devices_that_spent_their_budget_in_one_round_are_not_sampled_for_the_next()
+    {
+        await using var world = await JobWorld.StartAsync();
+        await world.Devices.RegisterManyAsync(
+            [.. Enumerable.Range(0, 3).Select(i => Secret("phone", i))],
+            new Dictionary<string, string>(),
+            GrainCluster.Cancel
+        );
+        // The first attempt to charge the devices fails, so the next round must wait for the retry.
+        world.Faults.Arm(1, after: false, only: "ledger counts");
+        await world.SubmitAsync(
+            JobWorld.Spec(
+                "phones",
+                spec =>
+                    spec with
+                    {
+                        Cohort = spec.Cohort with { Selection = CohortSelection.Sample },
+                        // One round costs a device an epsilon of 5.3, and two rounds cost 7.8.
+                        Privacy = new()
+                        {
+                            Epsilon = 100,
+                            Delta = 1e-5,
+                            Noise = 1,
+                            DeviceEpsilon = 6,
+                        },
+                    }
+            )
+        );
+
+        await world.PlayAsync("phones", rounds: 1);
+        var job = await world.WaitAsync("phones", now => now.Round > 1 || now.Error is not null);
+
+        Assert.Equal(1, job.Round);
+        Assert.Contains("0 of 3 eligible", job.Error, StringComparison.Ordinal);
+        Assert.True(world.Faults.Struck);
+        Assert.Equal(0.5, (await world.Devices.FindAsync(1, GrainCluster.Cancel))!.PrivacyRho);
+    }
+
+    [Fact]
     public async Task A_round_names_the_former_weights_that_are_still_there()
     {
         await using var world = await JobWorld.StartAsync(configure: services =>

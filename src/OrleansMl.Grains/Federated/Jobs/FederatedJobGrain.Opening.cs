@@ -87,12 +87,20 @@ internal sealed partial class FederatedJobGrain
             return;
         }
 
+        // Cleanup charges a round to its devices, and may only run once that round is persisted. With per-device
+        // budgets, the next round therefore opens in a second write, which TransitionAsync starts immediately.
+        var hasDeviceBudget = next.Spec!.Privacy is { DeviceEpsilon: > 0 };
+        var mustPersistFirst =
+            hasDeviceBudget && next.LastRound?.Round != _state.Current.LastRound?.Round;
+
         if (next.PauseRequested)
             next = next with { Phase = FederatedJobPhase.Paused, PauseRequested = false };
-        else if (next.OpenAt is not { } opening || Now >= opening)
+        else if (!mustPersistFirst && (next.OpenAt is not { } opening || Now >= opening))
         {
             try
             {
+                if (hasDeviceBudget)
+                    await EnsureCleanedUpAsync();
                 next = await OpenAsync(next, cancellationToken);
             }
             catch (Exception error)

@@ -22,8 +22,8 @@ namespace OrleansMl.Grains.Federated.Jobs;
 
 /// <summary>Coordinates a federated job from its submission to its last model version.</summary>
 /// <remarks>
-/// The state includes the current round, so ending one round and opening the next is a single write. Every step is
-/// persisted before it runs and is idempotent: a one-second timer inspects the state and retries unacknowledged steps.
+/// The state includes the current round, so ending one round and opening the next is usually a single write. Every step
+/// is persisted before it runs and is idempotent: a one-second timer inspects the state and retries unacknowledged steps.
 /// Calls to models, datasets and the database are awaited. Leaves and long-running work are only started, and call back.
 /// </remarks>
 [GrainType("federated-job")]
