@@ -15,7 +15,12 @@ public static class SharedNoise
     /// round succeeds, less those of devices that conspire and so know their own parts, still have all of the noise that the job accounts for.
     /// </summary>
     /// <param name="spec">A job whose noise is found.</param>
-    public static double PartOf(FederatedSpec spec)
+    public static double PartOf(FederatedSpec spec) => PartOf(spec, 0);
+
+    /// <summary>Returns each device's noise, as a multiple of <see cref="PrivacySpec.Clip"/>, for a round whose cohort is known.</summary>
+    /// <param name="spec">A job whose noise is calibrated.</param>
+    /// <param name="devices">The number of devices in the round. A Poisson cohort can exceed <see cref="CohortSpec.Size"/>.</param>
+    public static double PartOf(FederatedSpec spec, int devices)
     {
         ArgumentNullException.ThrowIfNull(spec);
         if (spec.Privacy is not { } privacy)
@@ -24,7 +29,8 @@ public static class SharedNoise
             return privacy.Noise;
         if (spec.Secure is not { } secure)
             return 0;
-        var conspiring = (int)((secure.Adversaries + 1e-12) * Target(spec.Cohort));
+        var cohort = Math.Max(devices, Target(spec.Cohort));
+        var conspiring = (int)((secure.Adversaries + 1e-12) * cohort);
         return privacy.Noise / Math.Sqrt(Math.Max(1, spec.Cohort.Quorum - conspiring));
     }
 

@@ -45,7 +45,7 @@ internal static class RoundPlans
         {
             Job = spec.Name,
             Round = round,
-            Plan = Device(state, round, seed),
+            Plan = Device(state, round, seed, target),
             Base = state.Bases[^1],
             Earlier = [.. state.Bases.SkipLast(1)],
             BaseBytes = state.Start!.BaseBytes,
@@ -102,7 +102,7 @@ internal static class RoundPlans
         return privacy.Clip;
     }
 
-    private static DevicePlan Device(FederatedJobState state, int round, long seed)
+    private static DevicePlan Device(FederatedJobState state, int round, long seed, int devices)
     {
         var spec = state.Spec!;
         var (work, evaluation) = (spec.Work, spec.Evaluation);
@@ -131,7 +131,11 @@ internal static class RoundPlans
                 Seed = Seed(seed, MaskPurpose),
             },
             Privacy = spec.Privacy is not null
-                ? new DevicePrivacy { Clip = ClipNorm(state), Noise = SharedNoise.PartOf(spec) }
+                ? new DevicePrivacy
+                {
+                    Clip = ClipNorm(state),
+                    Noise = SharedNoise.PartOf(spec, devices),
+                }
                 : null,
             Secure = spec.Secure,
             Evaluate =
