@@ -1,6 +1,10 @@
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Selection;
+using OrleansMl.Storage;
+using OrleansMl.Storage.Operations;
 using OrleansMl.Testing.Federated;
 using OrleansMl.Testing.Operations;
 
@@ -50,5 +54,47 @@ public sealed class CohortDrawsTests
 
         // A fifth of the 100 eligible devices. The standard error is 0.4.
         Assert.InRange(sizes.Average(), 18.5, 21.5);
+    }
+
+    [Fact]
+    public async Task Poisson_sampling_includes_each_device_equally_often()
+    {
+        // This needs the SQL registry, which picks members with the same generator that draws the cohort size.
+        var folder = Directory.CreateTempSubdirectory("oml-cohorts-").FullName;
+        try
+        {
+            var options = new StorageOptions();
+            options.Database.ConnectionString = $"Data Source={Path.Combine(folder, "oml.db")}";
+            options.Artifacts.Path = Path.Combine(folder, "artifacts");
+            await using var storage = new ServiceCollection()
+                .AddLogging()
+                .AddOrleansMlStorage(options)
+                .BuildServiceProvider();
+            await storage.GetRequiredService<IDatabaseMigrator>().MigrateAsync(Token);
+            var devices = storage.GetRequiredService<IDeviceRegistry>();
+            for (byte device = 1; device <= 3; device++)
+                await devices.RegisterAsync(
+                    Enumerable.Repeat(device, 16).ToArray(),
+                    new Dictionary<string, string>(),
+                    Token
+                );
+            var job = JobWorld.Spec("phones") with
+            {
+                Cohort = new CohortSpec { Selection = CohortSelection.Poisson, Rate = 0.2 },
+            };
+            var draws = new CohortDraws(devices, ProjectTable.Empty);
+
+            var sampled = new int[3];
+            for (var seed = 1; seed <= 400; seed++)
+                foreach (var member in (await draws.DrawAsync(job, seed, [], Token)).Members!)
+                    sampled[member - 1]++;
+
+            // The expected count is 80, with a standard deviation of 8. Shared random numbers give 4, 153 and 72.
+            Assert.All(sampled, count => Assert.InRange(count, 50, 110));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
     }
 }
