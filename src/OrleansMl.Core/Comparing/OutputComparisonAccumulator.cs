@@ -6,11 +6,7 @@ namespace OrleansMl.Core.Comparing;
 
 /// <summary>Sums up two models' answers of one output: on all rows, and slice by slice. Not thread-safe.</summary>
 /// <param name="slices">The names of the expressions that part the rows.</param>
-/// <param name="columns">The slices whose expression is a column's name; their values 0 and 1 are not the results of a condition.</param>
-internal sealed class OutputComparisonAccumulator(
-    IReadOnlyList<string> slices,
-    IReadOnlyList<string> columns
-)
+internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
 {
     /// <summary>The name of the slice that has every row.</summary>
     public const string All = "all";
@@ -48,12 +44,11 @@ internal sealed class OutputComparisonAccumulator(
     public IEnumerable<SliceScore> ToScores() =>
         slices.SelectMany((name, i) => Scores(name, _values[i])).Prepend(_all.ToScore());
 
-    private IEnumerable<SliceScore> Scores(
+    private static IEnumerable<SliceScore> Scores(
         string name,
         Dictionary<string, SliceComparisonAccumulator> values
     ) =>
-        !columns.Contains(name)
-        && values.Keys.All(value => value is Missing or "0" or "1" or "0.0" or "1.0")
+        values.Keys.All(value => value is Missing or "0" or "1" or "0.0" or "1.0")
             ?
             [
                 (

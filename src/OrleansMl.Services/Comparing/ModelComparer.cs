@@ -57,16 +57,9 @@ public sealed class ModelComparer(
         var single = SliceColumns(dataset);
         using var program = PrepareSlices(document, dataset);
         var outputs = sides[0].Outputs;
-        var byColumn = document
-            .Slices.Where(slice => single.Exists(column => column.Name == slice.Value.Trim('"')))
-            .Select(slice => slice.Key)
-            .ToList();
         OutputComparisonAccumulator[] tallies =
         [
-            .. outputs.Select(_ => new OutputComparisonAccumulator(
-                [.. document.Slices.Keys],
-                byColumn
-            )),
+            .. outputs.Select(_ => new OutputComparisonAccumulator([.. document.Slices.Keys])),
         ];
         byte? split =
             document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)

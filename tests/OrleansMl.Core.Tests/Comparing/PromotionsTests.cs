@@ -152,7 +152,7 @@ public sealed class PromotionsTests
     [Fact]
     public void A_condition_is_one_slice_and_a_column_one_for_each_value_even_of_numbers()
     {
-        var tally = new OutputComparisonAccumulator(["heavy", "region"], []);
+        var tally = new OutputComparisonAccumulator(["heavy", "region"]);
         foreach (
             var row in new[]
             {
@@ -175,19 +175,6 @@ public sealed class PromotionsTests
                 ("region = 2", 2L),
             ],
             tally.ToScores().Select(score => (score.Slice, score.Rows))
-        );
-    }
-
-    [Fact]
-    public void A_column_of_zeros_and_ones_has_a_slice_for_both_values()
-    {
-        var tally = new OutputComparisonAccumulator(["member"], ["member"]);
-        tally.Add(Squared(1), Squared(2), _ => "0");
-        tally.Add(Squared(1), Squared(2), _ => "1");
-
-        Assert.Equal(
-            ["all", "member = 0", "member = 1"],
-            tally.ToScores().Select(score => score.Slice)
         );
     }
 
