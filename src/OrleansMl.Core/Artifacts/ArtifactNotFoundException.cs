@@ -4,4 +4,8 @@ namespace OrleansMl.Core.Artifacts;
 /// <param name="message">Names the artifact.</param>
 /// <param name="innerException">What was behind it.</param>
 public sealed class ArtifactNotFoundException(string message, Exception? innerException = null)
-    : IOException(message, innerException);
+    : IOException(message, innerException)
+{
+    /// <summary>Whether other silos were asked, so that a silo which is not running now may have the artifact.</summary>
+    public bool MayBeOnAbsentSilo { get; init; }
+}

@@ -148,10 +148,12 @@ internal sealed partial class ModelLoader(
         catch (ArtifactNotFoundException e)
         {
             throw new UnavailableException(
-                $"The file of model version {record.Id} is missing on this silo. {e.Message} If the silos keep artifacts in local folders, set the same Storage:Artifacts:Peers:Secret on all silos, and make sure that the silo with the file is running. Otherwise, restore the file from a backup."
+                $"The file of model version {record.Id} is missing on this silo. {e.Message} If the silos keep artifacts in local folders, set the same Storage:Artifacts:Peers:Secret on all silos, and make sure that the silo with the file is running. Otherwise, restore the file from a backup.",
+                e
             )
             {
-                RetryAfter = MissingFileRetryAfter,
+                // A silo that restarts comes back with its files within seconds.
+                RetryAfter = e.MayBeOnAbsentSilo ? null : MissingFileRetryAfter,
             };
         }
         catch (OperationCanceledException e) when (deadline.IsCancellationRequested)

@@ -272,7 +272,10 @@ internal sealed partial class PeerArtifactStore(
     }
 
     private ArtifactNotFoundException NotFound(ArtifactId id) =>
-        new($"Artifact {id} is neither in the local store '{local.Root}' nor on another silo.");
+        new($"Artifact {id} is neither in the local store '{local.Root}' nor on another silo.")
+        {
+            MayBeOnAbsentSilo = true,
+        };
 
     [LoggerMessage(
         EventId = 4121,
