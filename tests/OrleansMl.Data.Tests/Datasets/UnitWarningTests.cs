@@ -12,7 +12,6 @@ public sealed class UnitWarningTests : IDisposable
 
     [Theory]
     [InlineData("10% 25%", "0.1 0.25", "no unit in the new rows, but the unit '%'")]
-    [InlineData("0.1 0.25", "10% 25%", "the unit '%' in the new rows, but no recorded unit")]
     [InlineData("$10 $25", "€10 €25", "the unit '€' in the new rows, but the unit '$'")]
     [InlineData("10kg 25kg", "10g 25g", "the unit 'g' in the new rows, but the unit 'kg'")]
     public async Task Scoring_and_appending_warn_about_another_unit(

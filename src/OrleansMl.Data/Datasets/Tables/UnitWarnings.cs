@@ -24,9 +24,9 @@ internal static class UnitWarnings
 
         var unit = facts.Sign ?? facts.Unit;
         var hasNumbers = facts.NumbersWithPoint + facts.NumbersWithComma + facts.Measured > 0;
-        // Cells with several different units are rejected when they are read.
+        // Cells with several different units are rejected when they are read. Datasets of 0.2.0 record no units.
         if (
-            reference is null
+            reference?.Unit is null
             || !hasNumbers
             || facts.OtherUnit is not null
             || UnitText.AreSame(unit.AsSpan(), reference.Unit.AsSpan())
@@ -34,7 +34,6 @@ internal static class UnitWarnings
             return null;
 
         var found = unit is null ? "no unit" : $"the unit '{unit}'";
-        var expected = reference.Unit is null ? "no recorded unit" : $"the unit '{reference.Unit}'";
-        return $"warning: column '{name}' has {found} in the new rows, but {expected} in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
+        return $"warning: column '{name}' has {found} in the new rows, but the unit '{reference.Unit}' in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
     }
 }
