@@ -27,7 +27,15 @@ public sealed class RoundPrivacyTests
         Assert.Equal(expected, Size * (0.5 - (Math.Log(next) / Rate)), 0.01);
     }
 
-    private static CombineRound Request() =>
+    [Fact]
+    public void The_clip_stays_when_the_devices_that_report_match_the_quantile()
+    {
+        var next = RoundPrivacy.Of(Request(quantile: 0.9))!.NextClip(72, 80);
+
+        Assert.Equal(1, next, 1e-4);
+    }
+
+    private static CombineRound Request(double quantile = 0.5) =>
         new()
         {
             Spec = JobWorld.Spec("phones") with
@@ -39,7 +47,12 @@ public sealed class RoundPrivacyTests
                     Epsilon = 100,
                     Noise = 1,
                     // Negligible noise, so that the count can be read back.
-                    Adaptive = new AdaptiveClipSpec { Rate = Rate, CountNoise = 1e-4 },
+                    Adaptive = new AdaptiveClipSpec
+                    {
+                        Quantile = quantile,
+                        Rate = Rate,
+                        CountNoise = 1e-4,
+                    },
                 },
             },
             Round = new RoundPlan

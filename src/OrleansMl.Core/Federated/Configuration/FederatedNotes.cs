@@ -58,5 +58,11 @@ public static class FederatedNotes
             && spec.Seed != 0
         )
             yield return "The reported epsilon may be too low. It assumes that nobody knows which devices are sampled, but the job's seed makes the sampling predictable. Remove the seed.";
+
+        if (
+            spec.Privacy is { Type: PrivacyKind.Central }
+            && spec.Cohort is { Selection: CohortSelection.Poisson, SitOutRounds: > 0 } cohort
+        )
+            yield return $"Devices that sit out are not sampled, so the average cohort has {cohort.Rate / (1 + (cohort.Rate * cohort.SitOutRounds)):0.#%} of all devices instead of {cohort.Rate:0.#%}. Keep cohort.quorum well below that size.";
     }
 }

@@ -89,14 +89,19 @@ internal sealed class RoundPrivacy
     {
         if (_privacy.Adaptive is not { } adaptive)
             return _plan.ClipNorm;
-        // Each update counts +1/2 if unclipped and -1/2 if clipped, so adding or removing a device changes the count by 1/2.
-        // AdaptiveClip.DeltaNoise assumes this sensitivity.
-        Span<long> count = [((long)whole << CountBits) - ((long)updates << (CountBits - 1))];
+
+        // The count is centered on the quantile, so that missing devices do not move the clip. It is scaled so that adding or
+        // removing a device changes it by at most 1/2, which is the sensitivity that AdaptiveClip.DeltaNoise assumes.
+        var quantile = adaptive.Quantile;
+        var scale = 2 * Math.Max(quantile, 1 - quantile);
+        var perUnclipped = (long)Math.ScaleB((1 - quantile) / scale, CountBits);
+        var perClipped = (long)Math.ScaleB(quantile / scale, CountBits);
+        Span<long> count = [(whole * perUnclipped) - ((updates - whole) * perClipped)];
         new DiscreteGaussian().Add(count, Math.ScaleB(CountNoise(adaptive), CountBits));
         return AdaptiveClip.Next(
             _plan.ClipNorm,
-            0.5 + (Math.ScaleB((double)count[0], -CountBits) / Denominator),
-            adaptive.Quantile,
+            quantile + (scale * Math.ScaleB((double)count[0], -CountBits) / Denominator),
+            quantile,
             adaptive.Rate
         );
     }

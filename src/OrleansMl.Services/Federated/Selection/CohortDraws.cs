@@ -45,16 +45,14 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         if (spec.Selection is CohortSelection.Poisson)
         {
             // Counting excluded devices would sample the others more often than the privacy accountant assumes.
-            var eligible =
-                resting.Count > 0 || double.IsFinite(draw.MostPrivacyRho)
-                    ? await devices.CountEligibleAsync(draw, cancellationToken)
-                    : population;
+            // Other jobs count all devices, so that their cohorts keep their size.
+            var hasExclusions = resting.Count > 0 || double.IsFinite(draw.MostPrivacyRho);
+            if (hasExclusions && job.Privacy is { Type: PrivacyKind.Central })
+                population = await devices.CountEligibleAsync(draw, cancellationToken);
+
             // The registry picks the members with the seed itself, and their number must be independent of that choice.
             var random = new SplitMix64(~(ulong)seed);
-            draw = draw with { Count = CountDrawn(eligible, spec.Rate, random) };
-            // A private round divides its sum by the expected cohort size. SCAFFOLD, which is never private, needs all devices.
-            if (job.Privacy is not null)
-                population = eligible;
+            draw = draw with { Count = CountDrawn(population, spec.Rate, random) };
         }
 
         var members = draw.Count == 0 ? [] : await devices.SampleAsync(draw, cancellationToken);
