@@ -96,7 +96,7 @@ internal static class RoundsBench
                 size > small ? 1 : options.Scaled(WarmUps),
                 cancellationToken
             );
-            var before = server.ProcessorTime;
+            var cpuBefore = server.ProcessorTime;
             var records = await RunJobAsync(
                 operators,
                 $"rounds-{size}",
@@ -104,7 +104,7 @@ internal static class RoundsBench
                 rounds,
                 cancellationToken
             );
-            var spent = server.ProcessorTime - before;
+            var spent = server.ProcessorTime - cpuBefore;
             await done.CancelAsync();
             await work;
             var milliseconds = MillisecondsOf(records);
