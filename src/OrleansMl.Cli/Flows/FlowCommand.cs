@@ -70,7 +70,7 @@ internal static class FlowCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Save the flow only if the stored flow is still at this revision. Use 0 to save only if the flow does not exist yet."
+            "Save the flow only if the stored flow is still at this revision. The value 0 means that the flow must not exist yet."
         );
         command.Examples($"oml flow set {Example} examples/flow.yaml");
         return command.Shows(

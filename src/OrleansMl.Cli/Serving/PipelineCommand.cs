@@ -33,7 +33,7 @@ internal static class PipelineCommand
         var file = Document(command);
         var expected = command.Option<int?>(
             "--expected",
-            "Save the pipeline only if it is still at this version. Use 0 to save only if the pipeline does not exist yet."
+            "Save the pipeline only if it is still at this version. The value 0 means that the pipeline must not exist yet."
         );
         command.Examples("oml pipeline save fashion-cascade examples/pipeline-cascade.yaml");
         return command.Runs(async session =>

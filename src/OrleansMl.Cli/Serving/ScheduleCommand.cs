@@ -50,7 +50,7 @@ internal static class ScheduleCommand
         var file = File(command);
         var expected = command.Option<long?>(
             "--expected REVISION",
-            "Save the schedule only if the stored schedule is still at this revision. Use 0 to save only if the schedule does not exist yet."
+            "Save the schedule only if the stored schedule is still at this revision. The value 0 means that the schedule must not exist yet."
         );
         command.Examples($"oml schedule set {Example} examples/batch-schedule.yaml");
         return command.Shows(

@@ -34,7 +34,7 @@ public sealed class ExperimentsClient : IExperimentsClient
     }
 
     /// <summary>Gets a page of runs with their parameters and latest metrics, and the parameters in which they differ.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a malformed filter or order, <c>not_found</c> for an unknown experiment or run; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a malformed filter or order, <c>not_found</c> for an unknown experiment or run. Also thrown if the server does not respond.</exception>
     public Task<ExperimentRunTable> CompareRunsAsync(
         ExperimentRunQuery query,
         CancellationToken cancellationToken = default

@@ -24,7 +24,7 @@ public sealed record DeviceSessionOptions
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The operator's token for new devices; not needed on loopback, or where registration is open.</summary>
+    /// <summary>The token that lets a new device register. It is not needed if the server is on loopback or allows open registration.</summary>
     public string? EnrolmentToken { get; init; }
 
     /// <summary>The platform's attestation of the app, if the operator verifies it.</summary>

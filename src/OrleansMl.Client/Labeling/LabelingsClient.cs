@@ -20,7 +20,7 @@ public sealed class LabelingsClient : ILabelingsClient
     /// <param name="labeling">Its name.</param>
     /// <param name="document">YAML or JSON: dataset, classes, functions and more.</param>
     /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> if it does not fit its dataset; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> if it does not fit its dataset. Also thrown if the server does not respond.</exception>
     public Task<LabelingSnapshot> SaveAsync(
         string labeling,
         string document,

@@ -31,7 +31,7 @@ public sealed class ManualLabelsClient : IManualLabelsClient
     /// <param name="changes">1 to 10,000 changes, applied in order.</param>
     /// <param name="commandId">An idempotency key; null generates one.</param>
     /// <param name="cancellationToken">Cancels the wait; the labels may have been stored.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored. Also thrown if the server does not respond.</exception>
     public Task<LabelReceipt> SetAsync(
         string labeling,
         IReadOnlyList<LabelChange> changes,
@@ -88,7 +88,7 @@ public sealed class ManualLabelsClient : IManualLabelsClient
     /// <param name="path">A file with the labels, and with <c>row_id</c> or the labeling's key columns.</param>
     /// <param name="options">How to read the file.</param>
     /// <param name="cancellationToken">Cancels the wait; the labels may have been stored.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored. Also thrown if the server does not respond.</exception>
     public Task<LabelReceipt> ImportAsync(
         string labeling,
         string path,

@@ -165,7 +165,7 @@ public sealed class ModelsClient : IModelsClient
     /// <param name="sent">Receives the number of bytes sent so far.</param>
     /// <param name="cancellationToken">Cancels the upload; the version may have been registered.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a file that isn't ONNX or can't be loaded; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a file that isn't ONNX or can't be loaded. Also thrown if the server does not respond.</exception>
     public Task<ModelVersionSnapshot> ImportAsync(
         string model,
         string path,

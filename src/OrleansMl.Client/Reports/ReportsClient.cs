@@ -85,7 +85,7 @@ public sealed class ReportsClient : IReportsClient
     /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
     /// <param name="full">True: the full report; false: the short one; null: the newer of them.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>not_found</c> if there is no such version or report; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>not_found</c> if there is no such version or report. Also thrown if the server does not respond.</exception>
     public Task<ModelReport> GetAsync(
         string model,
         string reference,
@@ -99,7 +99,7 @@ public sealed class ReportsClient : IReportsClient
     /// <param name="against">The version to compare with, in the same form.</param>
     /// <param name="full">True: the full reports; false: the short ones; null: the newer of each version.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>not_found</c> if a version or its report does not exist; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>not_found</c> if a version or its report does not exist. Also thrown if the server does not respond.</exception>
     public Task<ReportComparison> CompareAsync(
         string model,
         string reference,

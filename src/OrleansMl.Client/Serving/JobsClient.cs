@@ -14,7 +14,7 @@ public sealed class JobsClient : IJobsClient
     /// <param name="document">YAML or JSON: model, dataset, split, keep, prefix, output.</param>
     /// <param name="jobId">The job's id: the same ID with the same request returns the same job. Default: a new ID, reused for all attempts.</param>
     /// <param name="cancellationToken">Cancels the wait; the job may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the rows don't fit the model, <c>conflict</c> for an id taken by a different request; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the rows don't fit the model, <c>conflict</c> for an id taken by a different request. Also thrown if the server does not respond.</exception>
     public Task<InferenceJobSnapshot> SubmitAsync(
         string document,
         string? jobId = null,
@@ -35,7 +35,7 @@ public sealed class JobsClient : IJobsClient
     /// <param name="keepFor">How long the response is kept after the job ends.</param>
     /// <param name="jobId">The job's id. Default: a new ID, reused for all attempts.</param>
     /// <param name="cancellationToken">Cancels the wait; the job may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> where the tensors don't fit the model; no such model; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> where the tensors don't fit the model; no such model. Also thrown if the server does not respond.</exception>
     public Task<InferenceJobSnapshot> SubmitRequestAsync(
         string model,
         ReadOnlyMemory<byte> request,
@@ -88,7 +88,7 @@ public sealed class JobsClient : IJobsClient
 
     /// <summary>Saves a job's response as Open Inference Protocol JSON. The file is written atomically.</summary>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such job, or it has no result; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such job, or it has no result. Also thrown if the server does not respond.</exception>
     public async Task<long> SaveResultAsync(
         string job,
         string path,

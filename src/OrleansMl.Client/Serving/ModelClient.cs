@@ -305,7 +305,7 @@ public sealed class ModelClient : IModelClient
     {
         if (signature.Inputs is not [{ Datatype: "UINT8", Shape: { Count: >= 2 } shape } input])
             throw new InvalidInputException(
-                $"predicting from images requires a model with a single UINT8 image input, but model '{Name}' takes {string.Join(", ", signature.Inputs.Select(i => $"{i.Name} {i.Datatype}[{string.Join(',', i.Shape)}]"))}. Pass tensors or named features instead."
+                $"predicting from images requires a model with a single UINT8 image input, but model '{Name}' takes {string.Join(", ", signature.Inputs.Select(i => $"'{i.Name}' ({i.Datatype}, shape [{string.Join(',', i.Shape)}])"))}. Pass tensors or named features instead."
             );
         var pixels = images.Pixels.Length / images.Count;
         var perImage = shape.Skip(1).ToArray();

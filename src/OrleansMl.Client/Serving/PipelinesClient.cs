@@ -43,7 +43,7 @@ public sealed class PipelinesClient : IPipelinesClient
 
     /// <summary>Checks a pipeline against the models that it names; nothing is saved.</summary>
     /// <returns>The pipeline's inputs and outputs.</returns>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document. Also thrown if the server does not respond.</exception>
     public Task<ModelSignature> ValidateAsync(
         string document,
         CancellationToken cancellationToken = default

@@ -31,7 +31,7 @@ public sealed class RepositoryClient : IRepositoryClient
     /// <param name="model">The model.</param>
     /// <param name="reference">A version number, an alias or <c>latest</c>; null: the served version.</param>
     /// <param name="cancellationToken">Cancels the wait; the version may have been loaded.</param>
-    /// <exception cref="OrleansMlException">No such version; <c>unavailable</c> when it can't be loaded; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such version; <c>unavailable</c> when it can't be loaded. Also thrown if the server does not respond.</exception>
     public Task LoadAsync(
         string model,
         string? reference = null,

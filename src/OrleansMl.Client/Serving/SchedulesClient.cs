@@ -33,7 +33,7 @@ public sealed class SchedulesClient : ISchedulesClient
     /// <param name="document">YAML or JSON.</param>
     /// <param name="count">The number of firings to preview, 1 to 100.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">The document, its times or its batch is invalid; or no response.</exception>
+    /// <exception cref="OrleansMlException">The document, its times or its batch is invalid. Also thrown if the server does not respond.</exception>
     public Task<SchedulePreview> ValidateAsync(
         string document,
         int count = 10,

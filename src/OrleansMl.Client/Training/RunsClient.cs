@@ -15,7 +15,7 @@ public sealed partial class RunsClient : IRunsClient
     /// <param name="yaml">The configuration.</param>
     /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. By default, the client generates an ID and reuses it when it retries the request.</param>
     /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>conflict</c> for an id taken by another configuration, <c>not_found</c> for an unknown dataset, <c>overloaded</c> for a full queue; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>conflict</c> for an id taken by another configuration, <c>not_found</c> for an unknown dataset, <c>overloaded</c> for a full queue. Also thrown if the server does not respond.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         TrainingRunId? runId = null,
@@ -71,7 +71,7 @@ public sealed partial class RunsClient : IRunsClient
     /// <summary>
     /// Resolves a configuration without submitting it, and returns the columns, types, rows, network and settings inferred from the data.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>not_found</c> for an unknown dataset; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>not_found</c> for an unknown dataset. Also thrown if the server does not respond.</exception>
     public Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(yaml);
@@ -86,7 +86,7 @@ public sealed partial class RunsClient : IRunsClient
     /// <param name="dataset">Its name, optionally with a version: <c>iris</c>, <c>iris@3</c>.</param>
     /// <param name="targets">The columns to predict, one or more.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a column that does not exist or can't be predicted, <c>not_found</c> for an unknown dataset; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a column that does not exist or can't be predicted, <c>not_found</c> for an unknown dataset. Also thrown if the server does not respond.</exception>
     public async Task<string> GetTemplateAsync(
         string dataset,
         IReadOnlyList<string> targets,

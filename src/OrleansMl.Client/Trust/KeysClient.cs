@@ -11,7 +11,7 @@ public sealed class KeysClient : IKeysClient
     internal KeysClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>Lists all keys, oldest first, including revoked and expired ones.</summary>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator. Also thrown if the server does not respond.</exception>
     public Task<IReadOnlyList<ApiKeySnapshot>> ListAsync(
         CancellationToken cancellationToken = default
     ) => Path().GetAsync<IReadOnlyList<ApiKeySnapshot>>(cancellationToken);
@@ -20,7 +20,7 @@ public sealed class KeysClient : IKeysClient
     /// Creates a key. Its secret is returned only in this response. If an earlier attempt succeeded but its response was lost, no secret
     /// is returned; rotate the key in that case.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>; <c>conflict</c> when the name is taken; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>invalid_input</c>; <c>conflict</c> when the name is taken. Also thrown if the server does not respond.</exception>
     public Task<ApiKeyAnswer> CreateAsync(
         ApiKeyRequest request,
         CancellationToken cancellationToken = default
@@ -38,7 +38,7 @@ public sealed class KeysClient : IKeysClient
     /// <param name="id">The key's id.</param>
     /// <param name="grace">How long the old secret remains valid; null: one day.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such key; <c>conflict</c> when it is revoked or expired; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such key; <c>conflict</c> when it is revoked or expired. Also thrown if the server does not respond.</exception>
     public Task<ApiKeyAnswer> RotateAsync(
         string id,
         TimeSpan? grace = null,
@@ -69,7 +69,7 @@ public sealed class KeysClient : IKeysClient
     /// <param name="id">The key's id.</param>
     /// <param name="limits">The limits; null: the cluster's default.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such key; <c>invalid_input</c> for a limit out of range; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such key; <c>invalid_input</c> for a limit out of range. Also thrown if the server does not respond.</exception>
     public Task<ApiKeyAnswer> SetLimitsAsync(
         string id,
         LimitPolicy? limits,
@@ -106,7 +106,7 @@ public sealed class KeysClient : IKeysClient
     /// <param name="from">Not before this time; null: any.</param>
     /// <param name="to">Not after this time; null: any.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator. Also thrown if the server does not respond.</exception>
     public Task<AuditPage> AuditAsync(
         string? actor = null,
         string? action = null,

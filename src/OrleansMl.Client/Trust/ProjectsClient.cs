@@ -17,14 +17,14 @@ public sealed class ProjectsClient : IProjectsClient
     ) => Path().GetAsync<IReadOnlyList<ProjectSnapshot>>(cancellationToken);
 
     /// <summary>Gets a project with its quotas, usage and shares.</summary>
-    /// <exception cref="OrleansMlException">No such project; <c>forbidden</c> without a role in it; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such project; <c>forbidden</c> without a role in it. Also thrown if the server does not respond.</exception>
     public Task<ProjectDetails> GetAsync(
         string name,
         CancellationToken cancellationToken = default
     ) => Path().Add(name).GetAsync<ProjectDetails>(cancellationToken);
 
     /// <summary>Creates a project. Requires a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the project or a resource with its prefix exists; <c>invalid_input</c>; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if the project or a resource with its prefix exists; <c>invalid_input</c>. Also thrown if the server does not respond.</exception>
     public Task<ProjectChangeResult> CreateAsync(
         ProjectRequest request,
         CancellationToken cancellationToken = default
@@ -39,7 +39,7 @@ public sealed class ProjectsClient : IProjectsClient
     }
 
     /// <summary>Replaces all quotas of a project. Requires a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException">No such project; <c>invalid_input</c>; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such project; <c>invalid_input</c>. Also thrown if the server does not respond.</exception>
     public Task<ProjectChangeResult> SetQuotasAsync(
         string name,
         ProjectQuotas quotas,
@@ -51,7 +51,7 @@ public sealed class ProjectsClient : IProjectsClient
             .PutAsync<ProjectChangeResult>(GatewayContent.Json(quotas), cancellationToken);
 
     /// <summary>Deletes a project that has no resources and no keys. Requires a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException">No such project; <c>conflict</c> if it is not empty; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such project; <c>conflict</c> if it is not empty. Also thrown if the server does not respond.</exception>
     public Task<ProjectChangeResult> DeleteAsync(
         string name,
         CancellationToken cancellationToken = default
@@ -62,7 +62,7 @@ public sealed class ProjectsClient : IProjectsClient
             .DeleteAsync<ProjectChangeResult>(cancellationToken);
 
     /// <summary>Lets another project read a resource. Requires the admin role in the resource's project.</summary>
-    /// <exception cref="OrleansMlException">No such resource or project; <c>invalid_input</c> for a kind that cannot be shared; or no response.</exception>
+    /// <exception cref="OrleansMlException">No such resource or project; <c>invalid_input</c> for a kind that cannot be shared. Also thrown if the server does not respond.</exception>
     public Task<ProjectChangeResult> ShareAsync(
         ProjectShare share,
         CancellationToken cancellationToken = default

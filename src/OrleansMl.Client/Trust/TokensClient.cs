@@ -12,7 +12,7 @@ public sealed class TokensClient : ITokensClient
     /// <summary>Issues a token with at most the permissions of this client's key or token.</summary>
     /// <param name="request">The token's permissions. Default: all permissions of this client.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> if the request exceeds this client's permissions; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>forbidden</c> if the request exceeds this client's permissions. Also thrown if the server does not respond.</exception>
     public Task<ClusterTokenAnswer> IssueAsync(
         ClusterTokenRequest? request = null,
         CancellationToken cancellationToken = default
@@ -25,7 +25,7 @@ public sealed class TokensClient : ITokensClient
             );
 
     /// <summary>Rotates the token signing key; existing tokens remain valid until they expire. For administrators.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the key was just rotated, possibly by an earlier attempt; or no response.</exception>
+    /// <exception cref="OrleansMlException"><c>conflict</c> if the key was just rotated, possibly by an earlier attempt. Also thrown if the server does not respond.</exception>
     public Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default) =>
         _transport
             .At("api/v1/cluster-tokens")

@@ -23,6 +23,6 @@ public enum ColumnKind
     /// <summary>A vector of 32-bit floating-point numbers; <see cref="DatasetColumn.Shape"/> gives its length.</summary>
     Vector = 5,
 
-    /// <summary>A date with an optional time: microseconds since 1970-01-01 00:00, without a time zone. Midnight denotes a date without a time.</summary>
+    /// <summary>A date with an optional time: microseconds since 1970-01-01 00:00, without a time zone. A date without a time is stored as midnight.</summary>
     Date = 6,
 }

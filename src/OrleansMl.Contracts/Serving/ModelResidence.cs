@@ -31,7 +31,7 @@ public sealed record ModelResidence
     [Id(5)]
     public int MaxBatchSize { get; init; } = 1;
 
-    /// <summary>Why the version is never batched; empty when it is.</summary>
+    /// <summary>The reason why batching is off for this version. Empty if batching is on.</summary>
     [Id(6)]
     public string Unbatched { get; init; } = "";
 

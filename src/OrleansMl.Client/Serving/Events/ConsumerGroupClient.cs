@@ -81,7 +81,7 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     public Task<ConsumerGroupSnapshot> ResumeAsync(CancellationToken cancellationToken = default) =>
         Path().Add("resume").PostAsync<ConsumerGroupSnapshot>(cancellationToken);
 
-    /// <summary>Moves the group's read position to a position or time.</summary>
+    /// <summary>Sets where in the topic the group continues reading.</summary>
     /// <param name="position"><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions.</param>
     /// <param name="recompute">Whether a subscription scores the replayed events again and publishes the predictions as new events.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

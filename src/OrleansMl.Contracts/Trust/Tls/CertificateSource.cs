@@ -115,7 +115,7 @@ public sealed class CertificateSource
             all = X509CertificateLoader.LoadPkcs12Collection(bytes, _password);
             leaf =
                 all.FirstOrDefault(one => one.HasPrivateKey)
-                ?? throw new CryptographicException("it has no private key.");
+                ?? throw new CryptographicException("the PFX file contains no private key.");
             all.Remove(leaf);
         }
         else

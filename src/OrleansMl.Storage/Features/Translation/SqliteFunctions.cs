@@ -67,7 +67,7 @@ internal static class SqliteFunctions
         );
         if (unknown is not null)
             throw new SqlExpressionException(
-                $"strftime() does not support '%{unknown}' when the format string is the first argument; put the format last: strftime(timestamp, format)"
+                $"to use '%{unknown}', swap the arguments: strftime(timestamp, format). The form strftime(format, timestamp) does not support that specifier"
             );
 
         return Call(
