@@ -22,6 +22,7 @@ internal sealed class CheckpointWatcher
     private readonly TimeProvider _time;
     private List<FolderEntry> _saved;
     private List<string> _open = [];
+    private bool _areClosed = true;
     private long? _unsavedSince;
     private bool _hasWarned;
 
@@ -46,7 +47,7 @@ internal sealed class CheckpointWatcher
         var entries = List();
         if (!IsNew(entries))
         {
-            (_open, _unsavedSince) = ([], null);
+            (_open, _areClosed, _unsavedSince) = ([], true, null);
             return;
         }
 
@@ -64,10 +65,10 @@ internal sealed class CheckpointWatcher
             return;
 
         // A file that was open at the previous look may have been closed by a crash that has not been noticed yet.
-        var areClosed = _open.Count == 0 && open.Count == 0;
+        _areClosed = _open.Count == 0 && open.Count == 0;
         _open = open;
         if (
-            areClosed
+            _areClosed
             && await TryStoreAsync(entries, cancellationToken) is { } files
             && !_node.IsEnding
         )
@@ -97,7 +98,7 @@ internal sealed class CheckpointWatcher
 
         // An exception in the middle of a save closes the truncated file.
         var endedOnPurpose = _node.HasExitedCleanly && !_node.Session.Log.EndsWithTraceback();
-        if (succeeded || (endedOnPurpose && _open.Count == 0))
+        if (succeeded || (endedOnPurpose && _areClosed))
             return await TryStoreAsync(entries, CancellationToken.None);
 
         _node.Session.Log.Note(
