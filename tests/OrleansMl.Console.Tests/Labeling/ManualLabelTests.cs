@@ -100,7 +100,11 @@ public sealed class ManualLabelTests(ConsoleWorld world)
         );
         Assert.Contains(
             receipt.Notes,
-            note => note.Contains("different labels: 1", StringComparison.Ordinal)
+            note =>
+                note.Contains(
+                    "conflicting labels from the same annotator: 1",
+                    StringComparison.Ordinal
+                )
         );
 
         var export = await labeling.ExportAsync();
