@@ -113,7 +113,8 @@ internal static class FeatureCommand
                             .Select(Pair)
                             .ToDictionary(pair => pair.Key, pair => (object?)pair.Value),
                     ],
-                    ParseTime(session.Get(at)),
+                    // Date columns are read as UTC, so the local time zone must not shift the time.
+                    session.GetTime(at, DateTimeStyles.AssumeUniversal),
                     session.Stopping
                 ),
             (session, read) =>
@@ -171,23 +172,6 @@ internal static class FeatureCommand
             await session.Client.Features.DeleteAsync(view, session.Stopping);
             session.Result(new { deleted = true }, $"deleted feature view {view}");
         });
-    }
-
-    // Date columns are read as UTC, so the local time zone must not shift the time.
-    private static DateTimeOffset? ParseTime(string? text)
-    {
-        if (text is null)
-            return null;
-        return DateTimeOffset.TryParse(
-            text,
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal,
-            out var time
-        )
-            ? time
-            : throw new InvalidInputException(
-                $"--at: expected a time such as 2025-03-31 or 2025-03-31T14:05:00+02:00, got '{text}'."
-            );
     }
 
     private static KeyValuePair<string, string> Pair(string text)

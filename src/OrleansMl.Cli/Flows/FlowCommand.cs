@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using OrleansMl.Cli.Code;
@@ -258,11 +259,11 @@ internal static class FlowCommand
             "--versions FROM-TO",
             "Versions to backfill, such as 3 or 3-9. Default: all."
         );
-        var from = command.Option<DateTimeOffset?>(
+        var from = command.Option<string?>(
             "--from TIME",
             "Backfill the scheduled runs from this time on. The time is local unless it has a UTC offset."
         );
-        var until = command.Option<DateTimeOffset?>(
+        var until = command.Option<string?>(
             "--until TIME",
             "Backfill the scheduled runs up to this time. Default: now."
         );
@@ -278,6 +279,8 @@ internal static class FlowCommand
         return command.Runs(async session =>
         {
             var (first, last) = Versions(session.Get(versions));
+            var start = session.GetTime(from, DateTimeStyles.AssumeLocal);
+            var end = session.GetTime(until, DateTimeStyles.AssumeLocal);
             var work = await session.Client.Flows.BackfillAsync(
                 session.Get(name),
                 new FlowBackfill
@@ -285,14 +288,19 @@ internal static class FlowCommand
                     Dataset = session.Get(dataset),
                     FirstVersion = first,
                     LastVersion = last,
-                    From = session.Get(from),
-                    Until = session.Get(until),
+                    From = start,
+                    Until = end,
                     Parallel = session.Get(parallel),
                 },
                 session.Stopping
             );
+            if (start is not null && !session.Json)
+                session.Line($"backfilling from {Bound(start)} until {Bound(end)}");
             return await WorkFollower.FollowAsync(session, work.Id);
         });
+
+        static string Bound(DateTimeOffset? time) =>
+            time?.ToString("yyyy-MM-dd HH:mm:sszzz", CultureInfo.InvariantCulture) ?? "now";
     }
 
     private static (int First, int? Last) Versions(string? text)

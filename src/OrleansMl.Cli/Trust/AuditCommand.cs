@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 
 namespace OrleansMl.Cli.Trust;
 
@@ -21,11 +22,11 @@ internal static class AuditCommand
             "--request ID",
             "Show only actions that have this request ID."
         );
-        var from = command.Option<DateTimeOffset?>(
+        var from = command.Option<string?>(
             "--from TIME",
             "Only actions at or after this time, for example 2026-01-31T12:00:00Z."
         );
-        var to = command.Option<DateTimeOffset?>("--to TIME", "Only actions before this time.");
+        var to = command.Option<string?>("--to TIME", "Only actions before this time.");
         var before = command.Option<long?>(
             "--before ID",
             "Only records older than the record with this ID."
@@ -45,8 +46,8 @@ internal static class AuditCommand
                 session.Get(before),
                 session.Get(limit),
                 session.Get(request),
-                session.Get(from),
-                session.Get(to),
+                session.GetTime(from, DateTimeStyles.AssumeLocal),
+                session.GetTime(to, DateTimeStyles.AssumeLocal),
                 session.Stopping
             );
             session.Result(

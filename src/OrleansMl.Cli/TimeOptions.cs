@@ -1,0 +1,41 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Cli;
+
+/// <summary>Parses the options that take a date or a timestamp.</summary>
+internal static partial class TimeOptions
+{
+    /// <summary>Returns an option's time, or null if the option was not given.</summary>
+    /// <param name="session">The command's session.</param>
+    /// <param name="option">The option.</param>
+    /// <param name="zone">The time zone of a value without a UTC offset.</param>
+    /// <exception cref="InvalidInputException">The value is not a time, or its day and month could be swapped.</exception>
+    public static DateTimeOffset? GetTime(
+        this CliSession session,
+        Option<string?> option,
+        DateTimeStyles zone
+    ) => session.Get(option) is { } text ? Parse(option.Name, text, zone) : null;
+
+    /// <summary>Parses the value of the option with this name.</summary>
+    public static DateTimeOffset Parse(string name, string text, DateTimeStyles zone)
+    {
+        var error =
+            $"{name}: expected an ISO 8601 date or time, such as 2026-03-31 or 2026-03-31T14:05:00+02:00, got '{text}'.";
+        if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, zone, out var time))
+            throw new InvalidInputException(error);
+
+        // The parser above always reads the month first.
+        if (time.Day <= 12 && time.Day != time.Month && DayAndMonthFirst().IsMatch(text))
+            throw new InvalidInputException($"{error} The order of day and month is ambiguous.");
+        return time;
+    }
+
+    // Two numbers of one or two digits, at the start or after a time of day.
+    [GeneratedRegex(
+        @"^\s*(?:[0-9]{1,2}:[0-9:.]+\s*(?:[AaPp][Mm])?[\s,]+)?[0-9]{1,2}[\s,./-]+[0-9]{1,2}(?![0-9:])"
+    )]
+    private static partial Regex DayAndMonthFirst();
+}
