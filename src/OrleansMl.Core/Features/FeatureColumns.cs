@@ -63,6 +63,28 @@ public static class FeatureColumns
             $"{table} has no column '{name}'{NearestName.Hint(name, [.. schema.Select(column => column.Name)])}"
         );
 
+    /// <summary>Checks that the table of a view with a topic can store publication times, if the view needs them.</summary>
+    /// <exception cref="InvalidInputException">The view needs the column <see cref="Published"/>, and the table lacks it.</exception>
+    public static void RequirePublished(
+        string table,
+        IReadOnlyList<DatasetColumn> schema,
+        FeatureViewDocument view
+    )
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        if (
+            view.Topic is null
+            || (view.Time is not null && view.Known is not null)
+            || schema.Any(column => column.Name == Published)
+        )
+            return;
+
+        var time = view.Time is null ? "'time' to the event time column and " : "";
+        throw new InvalidInputException(
+            $"{table} has no column '{Published}', which the view needs to store when each event of topic '{view.Topic}' was published. Add a timestamp column '{Published}' to your file (for existing rows, copy the event time), and import the file again. Alternatively, set {time}'available_at' to a column that records when each row arrived. Do not use the event time for 'available_at' if events can arrive late: they would leak into earlier training rows."
+        );
+    }
+
     /// <summary>What a kind is, for people.</summary>
     public static string Describe(ColumnKind kind) =>
         kind switch

@@ -66,6 +66,7 @@ public sealed record FeatureViewPlan
     {
         ArgumentNullException.ThrowIfNull(view);
         var keys = view.Keys.Select(name => FeatureColumns.Key(table, schema, name)).ToList();
+        FeatureColumns.RequirePublished(table, schema, view);
         var time = view.IsStatic
             ? null
             : FeatureColumns.Date(table, schema, view.Time ?? FeatureColumns.Published);

@@ -109,10 +109,8 @@ public sealed class TopicTables(
         var schema = latest is null
             ? TopicSchema.Infer(parsed.Rows, view)
             : TopicSchema.Widen(latest, parsed.Rows, view);
-        if (schema.All(column => column.Name != FeatureColumns.Published) && view.Known is null)
-            throw new InvalidInputException(
-                $"{latest!.Id} has no column '{FeatureColumns.Published}'. The feature view needs this column to know when each row became available. Add the column, or set 'available_at' to another timestamp column."
-            );
+        if (latest is not null && view.Known is null)
+            FeatureColumns.RequirePublished($"{latest.Id}", schema, view);
         var widened = latest?.Schema.Except(schema).ToList() ?? [];
         var toText = widened.FindAll(was =>
             schema.Any(now => now.Name == was.Name && now.Kind is ColumnKind.Text)

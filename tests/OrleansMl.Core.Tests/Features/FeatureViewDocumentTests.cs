@@ -1,3 +1,5 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 
@@ -32,6 +34,25 @@ public sealed class FeatureViewDocumentTests
     {
         Assert.False(FeatureViewDocument.TryParse($"{{ {keys} }}", out _, out var errors));
         Assert.Contains(expected, Assert.Single(errors).Message);
+    }
+
+    [Fact]
+    public void A_table_that_cannot_store_publication_times_is_rejected_with_the_remedies()
+    {
+        var view = FeatureViewDocument.Parse($"{{ {Table}, topic: tx }}");
+        DatasetColumn[] schema =
+        [
+            new() { Name = "k", Kind = ColumnKind.Text },
+            new() { Name = "t", Kind = ColumnKind.Date },
+            new() { Name = "x", Kind = ColumnKind.Number },
+        ];
+
+        var error = Assert.Throws<InvalidInputException>(() =>
+            FeatureViewPlan.Of(view, "d@1", schema)
+        );
+
+        Assert.Contains("Add a timestamp column 'published_at'", error.Message);
+        Assert.Contains("leak into earlier training rows", error.Message);
     }
 
     [Fact]
