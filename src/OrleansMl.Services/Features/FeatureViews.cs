@@ -166,6 +166,7 @@ public sealed class FeatureViews(
             $"View {view.Id} (dataset {view.Table!.Id})",
             columns,
             [.. view.Plan!.Keys.Select(key => key.Kind)],
+            schema,
             view.Plan!.Reader,
             asked,
             notes,

@@ -10,6 +10,7 @@ namespace OrleansMl.Services.Features;
 /// <param name="source">What the view's rows come from, for people.</param>
 /// <param name="columns">What it adds.</param>
 /// <param name="keyKinds">The types of the view's key columns.</param>
+/// <param name="schema">The columns of the rows that it is joined to.</param>
 /// <param name="reader">Reads the view.</param>
 /// <param name="asked">Places of the features in it, in the columns' order.</param>
 /// <param name="notes">The rows of its table that it could not use or treats specially.</param>
@@ -19,6 +20,7 @@ internal sealed class LookedUpView(
     string source,
     IReadOnlyList<DatasetColumn> columns,
     IReadOnlyList<ColumnKind> keyKinds,
+    IReadOnlyList<DatasetColumn> schema,
     FeatureReader reader,
     int[] asked,
     IReadOnlyList<FeatureViewNote> notes,
@@ -32,6 +34,7 @@ internal sealed class LookedUpView(
     private readonly long[] _counts = new long[3];
     private readonly FeatureOrigin _origin = columns[0].Feature!;
     private readonly TimelineCache _timelines = new();
+    private long _unknownKeyRows;
 
     public override string Note
     {
@@ -51,7 +54,9 @@ internal sealed class LookedUpView(
             return $"{source}: {Share(_counts[(int)FeatureStatus.Known])} of the rows have values"
                 + (unseen > 0 ? $", {Share(unseen)} {why}" : "")
                 + (old > 0 ? $", {Share(old)} have only expired values" : "")
-                + $".{own}"
+                + "."
+                + (_unknownKeyRows > 0 ? DescribeKeyTypes(Share(_unknownKeyRows)) : "")
+                + own
                 + string.Concat(notes.Select(note => $" {note.Text}"));
 
             // A few rows must not be rounded to none or to all.
@@ -76,20 +81,37 @@ internal sealed class LookedUpView(
         var ownTimes = FindOwnEventTimes(rows);
         // Rows are visited by key, so the next row often needs the same timelines.
         (int Row, KeyTimelines? Timelines) previous = (-1, null);
+        var unknownKeyRows = 0;
         for (var i = 0; i < rows.Rows; i++)
         {
             if (i % Together == 0)
                 file.Expect(keyed.Ordered.AsSpan(i, Math.Min(Together, rows.Rows - i)));
             sink.Row = keyed.Order[i];
             var moment = MomentOf(rows.Moments, ownTimes, sink.Row);
-            counts[(int)Read(keyed, moment, ref previous, ref sink)]++;
+            counts[(int)Read(keyed, moment, ref previous, ref sink, ref unknownKeyRows)]++;
         }
         for (var i = 0; i < counts.Length; i++)
             Interlocked.Add(ref _counts[i], counts[i]);
+        Interlocked.Add(ref _unknownKeyRows, unknownKeyRows);
         return new(found);
     }
 
     public override void Dispose() => owner.Dispose();
+
+    /// <summary>Warns about a key that holds integers on one side of the join and strings on the other; empty if there is none.</summary>
+    private string DescribeKeyTypes(string unmatched)
+    {
+        foreach (var (name, inView) in _origin.Keys.Zip(keyKinds))
+        {
+            var inRows = schema.First(column => column.Name == name).Kind;
+            if (
+                (inRows is ColumnKind.Integer && inView is ColumnKind.Text)
+                || (inRows is ColumnKind.Text && inView is ColumnKind.Integer)
+            )
+                return $" Warning: the key '{name}' holds {FeatureColumns.Describe(inRows)} in these rows but {FeatureColumns.Describe(inView)} in the view, and {unmatched} of the rows have a key that is not in the view. The integers may have lost leading zeros (007 became 7), so rows may get no features or those of another entity. Import both key columns as text (--column {name}=text), from files that still have the zeros.";
+        }
+        return "";
+    }
 
     /// <summary>Finds each row's own event time, or else its join time; null: the rows are not events of the view.</summary>
     private ColumnBatch? FindOwnEventTimes(FeatureRequestRows rows)
@@ -120,7 +142,8 @@ internal sealed class LookedUpView(
         RowKeys keyed,
         FeatureReadTime? moment,
         ref (int Row, KeyTimelines? Timelines) previous,
-        ref ColumnSink sink
+        ref ColumnSink sink,
+        ref int unknownKeyRows
     )
     {
         var key = keyed[sink.Row];
@@ -131,6 +154,7 @@ internal sealed class LookedUpView(
         }
         if (!file.TryFind(keyed.Hashes[sink.Row], key, out var events))
         {
+            unknownKeyRows++;
             reader.ReadUnseen(asked, ref sink);
             return FeatureStatus.Unseen;
         }

@@ -181,6 +181,25 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
+    public async Task Integer_keys_that_miss_text_keys_get_a_warning_about_leading_zeros()
+    {
+        await ImportAsync("w-cards", "id,visits", "007,30", "12,40", "guest,1");
+        await ImportAsync("w-swipes", "id,paid", "7,5", "12,6");
+        await SaveAsync("w-cards", "{ dataset: w-cards, keys: [id] }");
+        var set = await WriteAsync(
+            "w-swipes.yaml",
+            "{ dataset: w-swipes, output: w-swipes-joined, features: [w-cards] }"
+        );
+
+        var run = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
+
+        Assert.Contains(
+            "the key 'id' holds integers in these rows but strings in the view, and 50 % of the rows",
+            run.Out + run.Error
+        );
+    }
+
+    [Fact]
     public async Task An_error_is_printed_once()
     {
         var view = await WriteAsync("w-wrong.yaml", "{ dataset: w-none, keys: [id], valid: 1d }");
