@@ -42,6 +42,10 @@ internal static class FeatureText
             );
         foreach (var note in published.Notes ?? [])
             session.Line($"note: {note.Text}");
+        if (view.Source.StartsWith("topic ", StringComparison.Ordinal))
+            session.Line(
+                $"counts and notes exclude events received since this snapshot; to update them, run 'oml feature publish {view.Name}'"
+            );
         if (published.StaleSince is { } since)
             session.Line($"stale since {TextFormat.Time(since)}: no new data has arrived");
         if (published.Error is { } error)

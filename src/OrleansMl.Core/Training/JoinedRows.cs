@@ -24,7 +24,7 @@ public static partial class JoinedRows
         if (rows.Origin!.Time is { } time)
             return time;
 
-        // Release 0.2.0 recorded the column only in the description.
+        // A silo of release 0.2.0 stores the column only in the description, even for a newer silo's join.
         var match = ReleasedDescription().Match(rows.Source);
         return match.Success ? match.Groups["time"].Value : null;
     }
@@ -85,6 +85,9 @@ public static partial class JoinedRows
         return [$"Features: {rows.Rows:N0} rows joined {join}; {gaps}.", .. rows.Reading];
     }
 
-    [GeneratedRegex(@"^\S+ with what was known at '(?<time>.+)'$", RegexOptions.Singleline)]
+    [GeneratedRegex(
+        @"^\S+ (?:with what was known at|joined point-in-time on) '(?<time>.+)'$",
+        RegexOptions.Singleline
+    )]
     private static partial Regex ReleasedDescription();
 }

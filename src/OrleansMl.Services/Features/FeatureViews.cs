@@ -322,7 +322,7 @@ public sealed class FeatureViews(
                                 {
                                     Text = "an array for online reads; left out of training sets",
                                 }
-                                : Describe(view, f.Name, f.Kind)
+                                : Describe(view, f.Name, f.Kind, table.Schema)
                     ),
                 ],
                 Table = table,
@@ -424,12 +424,16 @@ public sealed class FeatureViews(
     private static FeatureDescription Describe(
         FeatureViewDocument view,
         string name,
-        ColumnKind kind
+        ColumnKind kind,
+        IReadOnlyList<DatasetColumn>? schema = null
     )
     {
         var feature = view.Features.FirstOrDefault(f => f.Name == name);
         var text = feature is null || feature.Value == name ? "" : feature.Value;
-        if (feature is { Take: not FeatureAggregation.Last })
+        var namesNoColumn = text.Length == 0 && schema?.Any(c => c.Name == name) is false;
+        if (namesNoColumn && feature is { Take: FeatureAggregation.Count })
+            text = view.IsStatic ? "count of rows" : "count of events";
+        else if (feature is { Take: not FeatureAggregation.Last })
             text =
                 $"{feature.Take.ToString().ToLowerInvariant()} of {(text.Length > 0 ? text : name)}";
         if (feature?.Over is { } over)

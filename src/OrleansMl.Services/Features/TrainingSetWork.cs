@@ -130,7 +130,7 @@ public sealed class TrainingSetWork(
             Statistics = statistics,
             Source = document.Time is null
                 ? $"{rows.Id} with features"
-                : $"{rows.Id} with what was known at '{document.Time}'",
+                : $"{rows.Id} joined point-in-time on '{document.Time}'",
             Reading = notes,
             Form = rows.Form,
             Origin = new DatasetOrigin

@@ -86,7 +86,7 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
             if (i == 0)
                 await SaveAsync(
                     "steps",
-                    "{ topic: steps, keys: [who], features: [{ name: all, value: step, take: sum }] }"
+                    "{ topic: steps, keys: [who], features: [{ name: all, value: step, take: sum }, { name: n, take: count }] }"
                 );
             else
                 (await Silo.Oml("feature", "publish", "steps")).Done();
@@ -104,6 +104,10 @@ public sealed class TopicFeatureTests(CasesSilo silo) : FeatureCases(silo)
             Times * (Times - 1) / 2,
             read.GetProperty("rows")[0].GetProperty("all").GetInt32()
         );
+
+        var shown = (await Silo.Oml("feature", "show", "steps")).Done().Out;
+        Assert.Contains("count of events", shown);
+        Assert.Contains("exclude events received since this snapshot", shown);
 
         // What answers are given from stays, until nobody asks for it.
         Assert.Contains(
