@@ -42,6 +42,10 @@ public sealed record FeatureJoinSummary
     [Id(10)]
     public IReadOnlyDictionary<string, string>? ImputedValues { get; init; }
 
+    /// <summary>For a single request: the entity keys that are absent or empty in a row with missing features; null if there are none.</summary>
+    [Id(11)]
+    public IReadOnlyList<string>? MissingKeys { get; init; }
+
     /// <summary>Adds up the summaries of two sets of rows, either of which may be null.</summary>
     public static FeatureJoinSummary? Combine(FeatureJoinSummary? first, FeatureJoinSummary? second)
     {
@@ -89,6 +93,10 @@ public sealed record FeatureJoinSummary
         if (ImputedValues is { Count: > 0 } imputed)
             parts.Add(
                 $"imputed {List([.. imputed.Select(pair => $"'{pair.Key}' with '{pair.Value}'")])}"
+            );
+        if (MissingKeys is { Count: > 0 } keys)
+            parts.Add(
+                $"missing entity {(keys.Count == 1 ? "key" : "keys")} {List([.. keys.Select(key => $"'{key}'")])}"
             );
         return $"Features: {string.Join("; ", parts)}.";
     }

@@ -125,6 +125,8 @@ public sealed class FeatureTests(CasesSilo silo) : FeatureCases(silo)
             await Silo.Oml("predict", "buyers", "--row", "id=9", "hours=1", "--json")
         ).Done();
         Assert.Contains("\"label\":\"true\"", named.Out.Replace(" ", ""));
+        var keyless = (await Silo.Oml("predict", "buyers", "--row", "hours=1")).Done();
+        Assert.Contains("missing entity key 'id'", keyless.Out + keyless.Error);
         var body = new
         {
             instances = new object[]

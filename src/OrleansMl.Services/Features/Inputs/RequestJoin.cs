@@ -26,6 +26,7 @@ internal sealed class RequestJoin(
     private ColumnBatch? _times;
     private int _timedRows;
     private List<CellNote>? _imputed;
+    private List<string>? _missingKeys;
 
     /// <summary>The cells that got an imputed value because no feature value was found; null if there are none.</summary>
     public IReadOnlyList<CellNote>? Imputed => _imputed;
@@ -58,6 +59,11 @@ internal sealed class RequestJoin(
         );
         foreach (var (input, values) in inputs.Zip(found))
             Fill(input, view, values, rows);
+        foreach (var (key, values) in origin.Keys.Zip(keys))
+        {
+            if (_missingKeys?.Contains(key) != true && CausesMissing(values, inputs.Count))
+                (_missingKeys ??= []).Add(key);
+        }
     }
 
     /// <summary>Describes the lookups; null if there were none.</summary>
@@ -71,6 +77,7 @@ internal sealed class RequestJoin(
             TimeColumn = requirement.Time,
             PointInTimeRows = _timedRows,
             LatestRows = rows - _timedRows,
+            MissingKeys = _missingKeys,
             ImputedValues = _filled
                 .Where(filled =>
                     filled.Input.ImputedValue is not null && filled.Missing.Contains(true)
@@ -84,6 +91,22 @@ internal sealed class RequestJoin(
 
         static (string, Func<int, bool>) Missing((TensorSignature Input, bool[] Missing) filled) =>
             (ColumnOf(filled.Input), row => row < filled.Missing.Length && filled.Missing[row]);
+    }
+
+    /// <summary>Returns whether a row lacks both this key and one of the features that were filled last. A row that supplies its features needs no key.</summary>
+    private bool CausesMissing(string?[] key, int features)
+    {
+        for (var row = 0; row < key.Length; row++)
+        {
+            if (!string.IsNullOrEmpty(key[row]))
+                continue;
+            for (var i = _filled.Count - features; i < _filled.Count; i++)
+            {
+                if (row < _filled[i].Missing.Length && _filled[i].Missing[row])
+                    return true;
+            }
+        }
+        return false;
     }
 
     private void Fill(TensorSignature input, ServedView view, ColumnBatch values, int rows)
