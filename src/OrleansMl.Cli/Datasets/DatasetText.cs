@@ -19,7 +19,7 @@ internal static class DatasetText
         }
 
         session.Line(
-            $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows, {TextFormat.Bytes(manifest.Bytes)} in {manifest.Shards.Count} shards"
+            $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} {(manifest.Rows == 1 ? "row" : "rows")}, {TextFormat.Bytes(manifest.Bytes)} in {manifest.Shards.Count} {(manifest.Shards.Count == 1 ? "shard" : "shards")}"
         );
         if (manifest.Parent is { } parent)
             session.Line($"appended to {manifest.Id.Name}@{parent}");

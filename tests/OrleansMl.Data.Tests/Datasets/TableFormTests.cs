@@ -299,6 +299,15 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
+    public async Task A_single_remaining_column_is_named_instead_of_counted()
+    {
+        var names = string.Join(',', Enumerable.Range(0, 13).Select(c => $"c{c}"));
+        var row = string.Join(',', Enumerable.Repeat("5", 13));
+        var result = await _import.RunAsync(_import.File("t.csv", $"{names}\n{row}\n{row}\n"));
+        Assert.Contains("'c12'", result.Reading[1]);
+    }
+
+    [Fact]
     public async Task Of_a_wide_table_each_column_is_told_that_became_text_for_a_reason()
     {
         var names = string.Join(',', Enumerable.Range(0, 30).Select(c => $"c{c}"));

@@ -113,7 +113,7 @@ public static class ColumnChooser
                 return train.Missing > 0
                     ? With(
                         FeatureType.Category,
-                        $"true, false, or missing in {Count(train.Missing)} rows"
+                        $"true, false, or missing in {Count(train.Missing)} {(train.Missing == 1 ? "row" : "rows")}"
                     )
                     : With(FeatureType.Binary, "");
             case ColumnKind.Text:

@@ -21,7 +21,9 @@ internal static class ColumnSummary
             ColumnKind.Date => $"{Date(train.Minimum)} to {Date(train.Maximum)}",
             _ => $"{Number(train.Minimum)} to {Number(train.Maximum)}",
         };
-        return train.Missing == 0 ? text : $"{text}, missing in {Count(train.Missing)} rows";
+        return train.Missing == 0
+            ? text
+            : $"{text}, missing in {Count(train.Missing)} {(train.Missing == 1 ? "row" : "rows")}";
     }
 
     /// <summary>Any text as part of one line.</summary>

@@ -33,6 +33,8 @@ internal sealed class TableImportSummary(
         var shown = kept.Where((c, i) => i < MostColumns || readings[c].Note is not null)
             .Take(MostColumns + MostNotes)
             .ToList();
+        if (kept.Count == shown.Count + 1)
+            shown = kept;
         var columns = shown.GroupBy(Kind).SelectMany(Columns).ToList();
         if (kept.Count > shown.Count)
             columns.Add($"and {kept.Count - shown.Count} more columns");
