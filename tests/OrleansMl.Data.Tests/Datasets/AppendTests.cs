@@ -98,7 +98,7 @@ public sealed class AppendTests : IDisposable
     {
         var parent = Import.Commit(await RunAsync("a,b\n1.5,x\n", new SplitPolicy()));
         Assert.Contains(
-            "line 2, column 'a': the column is declared as Number",
+            "line 2, column 'a': this column of d@1 holds numbers, but the file contains 'q'. Convert",
             await _import.RefusalAsync(Request("a,b\nq,x\n", new SplitPolicy(), parent))
         );
         var request = Request("a,b\n1,x\n", new SplitPolicy(), parent) with

@@ -234,6 +234,19 @@ internal sealed class TextSource : IRowSource
             return new InvalidInputException(
                 $"{place}: expected a finite number, got '{text}'. Leave the field empty if the value is missing, or set the import option missing='{text}' to treat such values as missing."
             );
+        if (_request.AppendTo is { } parent && !_request.ColumnKinds.ContainsKey(name))
+        {
+            var values = kind switch
+            {
+                ColumnKind.Boolean => "booleans",
+                ColumnKind.Date => "dates",
+                _ => "numbers",
+            };
+            if (parent.Schema.Any(stored => stored.Name == name))
+                return new InvalidInputException(
+                    $"{place}: this column of {parent.Id} holds {values}, but the file contains '{text}'. Convert the file's values to {values}, or import the file as a new dataset. If '{text}' means a missing value, set the import option missing='{text}'."
+                );
+        }
         var fits =
             kind == ColumnKind.Integer && NumberText.IsNumber(cell)
                 ? ColumnKind.Number
