@@ -32,6 +32,24 @@ public sealed record DatasetShard
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ImportedIn { get; init; }
 
+    /// <summary>For appended rows: the units that differ from <see cref="DatasetColumn.Unit"/>, by column name. An empty string means plain numbers. Null if no unit differs.</summary>
+    [Id(30)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Units { get; init; }
+
     /// <summary>Returns the version whose import read these rows.</summary>
     public int GetImportVersion() => ImportedIn ?? SinceVersion;
+
+    /// <summary>Compares all properties except <see cref="Units"/>, which the import version determines.</summary>
+    public bool Equals(DatasetShard? other) =>
+        other is not null
+        && Artifact.Equals(other.Artifact)
+        && Rows == other.Rows
+        && Bytes == other.Bytes
+        && SinceVersion == other.SinceVersion
+        && SourceVersion == other.SourceVersion
+        && ImportedIn == other.ImportedIn;
+
+    /// <summary>Returns a hash code that is consistent with <see cref="Equals(DatasetShard)"/>.</summary>
+    public override int GetHashCode() => HashCode.Combine(Artifact, SinceVersion);
 }

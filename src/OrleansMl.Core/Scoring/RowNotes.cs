@@ -15,6 +15,7 @@ public static class RowNotes
         return new JobNotes
         {
             ColumnMatch = first.ColumnMatch ?? second.ColumnMatch,
+            UnitWarnings = first.UnitWarnings ?? second.UnitWarnings,
             Features = FeatureJoinSummary.Combine(first.Features, second.Features),
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
@@ -36,6 +37,8 @@ public static class RowNotes
     {
         if (notes is null)
             yield break;
+        foreach (var warning in notes.UnitWarnings ?? [])
+            yield return $"{warning}.";
         if (notes.ColumnMatch is { } match)
             yield return match;
         if (notes.Features is { } features)

@@ -76,9 +76,10 @@ internal sealed class DatasetImporter(
                 run.Taken();
             }
             var (schema, statistics, source) = await reading;
+            var units = source.Units;
             return new DatasetImportResult(
                 schema,
-                shards,
+                shards.ConvertAll(shard => shard with { Units = units }),
                 request.Splits,
                 statistics,
                 string.Join(", ", request.Files.Select(f => f.Name))

@@ -26,6 +26,9 @@ internal interface IRowSource : IDisposable
     /// <summary>The encoding and separator of a text file; null for other formats.</summary>
     TableOptions? Layout => null;
 
+    /// <summary>The value of <see cref="DatasetShard.Units"/> for these rows.</summary>
+    IReadOnlyDictionary<string, string>? Units => null;
+
     /// <summary>All rows, once, a bounded batch at a time.</summary>
     /// <exception cref="Contracts.InvalidInputException">The source is malformed.</exception>
     IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken);

@@ -53,6 +53,8 @@ internal sealed class ProtectedSource : IRowSource
 
     public TableOptions? Layout => _source.Layout;
 
+    public IReadOnlyDictionary<string, string>? Units => _source.Units;
+
     /// <summary>The columns that <see cref="Screen"/> flagged before this import, with their kinds.</summary>
     public IReadOnlyList<PersonalColumn> Screened { get; init; } = [];
 

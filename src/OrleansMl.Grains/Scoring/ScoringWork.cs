@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
@@ -18,6 +19,7 @@ internal sealed class ScoringWork(
     DatasetScoring datasets,
     RequestScoring requests,
     ModelSignatures signatures,
+    IModelSource models,
     IProjects projects,
     IOptions<ScoringOptions> options,
     TimeProvider time
@@ -61,7 +63,20 @@ internal sealed class ScoringWork(
                 AllowsOrder = true,
             };
             using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
-            result = await datasets.RunAsync(job, manifest, inputs, batchRows, report, stop);
+            var training = await GrainRetry.CallAsync(
+                () => TrainingDatasets.FindAsync(models, grains, job.Spec.Model, stop),
+                time,
+                stop
+            );
+            result = await datasets.RunAsync(
+                job,
+                manifest,
+                inputs,
+                training is { Policy: null } ? training.Schema : [],
+                batchRows,
+                report,
+                stop
+            );
         }
 
         return new ScoringStep { Result = result.Result, Dataset = result.Dataset };

@@ -277,7 +277,7 @@ public sealed class ImportWork(
             Source = result.Source,
             Reading =
             [
-                .. result.Reading,
+                .. result.Reading.Where(note => !IsAnomaly(note)),
                 .. ImportProtection.DescribeEarlierVersions(dataset, result.PersonalData),
                 .. (verdict?.Anomalies ?? []).Select(anomaly =>
                     $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
@@ -293,6 +293,10 @@ public sealed class ImportWork(
             stop
         );
         return new ImportedDataset(manifest.Id);
+
+        // Both the reader and validation report a changed unit.
+        bool IsAnomaly(string note) =>
+            verdict?.Anomalies.Any(anomaly => note == $"warning: {anomaly.Text}") is true;
     }
 
     private async Task<DatasetImportResult> ImportAsync(

@@ -6,6 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Validation;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Scoring;
@@ -25,6 +26,7 @@ public sealed class DatasetScoring(
     /// <param name="job">The job as the attempt began.</param>
     /// <param name="manifest">Its dataset version.</param>
     /// <param name="inputs">The path from its rows to the model's inputs.</param>
+    /// <param name="training">The columns of the model's training data, whose units are compared with the dataset's; empty if they are unknown.</param>
     /// <param name="batchRows">Rows of one call of the model.</param>
     /// <param name="report">Where the work goes.</param>
     /// <param name="cancellationToken">Stops it after the call under way.</param>
@@ -33,6 +35,7 @@ public sealed class DatasetScoring(
         InferenceJobSnapshot job,
         DatasetManifest manifest,
         RowInputs inputs,
+        IReadOnlyList<DatasetColumn> training,
         int batchRows,
         IScoringReport report,
         CancellationToken cancellationToken
@@ -45,6 +48,11 @@ public sealed class DatasetScoring(
         var plan = ScoringPlan.Of(inputs, spec.Keep, spec.Prefix);
         List<JobChunk> chunks = [.. job.Chunks];
         var notes = job.Notes;
+        var warnings = RecordedUnits.CompareWithTraining(
+            manifest,
+            training,
+            inputs.Columns.Select(column => column.Name)
+        );
         var places = ScoringPlan.Chunks(manifest, spec.ChunkRows).Skip(chunks.Count);
         foreach (var (shard, skip, take) in places)
         {
@@ -61,6 +69,11 @@ public sealed class DatasetScoring(
             {
                 Index = chunks.Count,
             };
+            if (chunks.Count == 0 && warnings.Count > 0)
+                chunk = chunk with
+                {
+                    Notes = (chunk.Notes ?? new JobNotes()) with { UnitWarnings = warnings },
+                };
             await report.ChunkAsync(chunk, cancellationToken);
             chunks.Add(chunk);
             notes = RowNotes.Join(notes, chunk.Notes);

@@ -103,7 +103,7 @@ public sealed class DataValidation(
             var olds = before is null
                 ? news
                 : await OpenAsync(before.Shards, leases, cancellationToken);
-            return await OffPoolAsync(
+            var report = await OffPoolAsync(
                 () =>
                     Check(
                         schema,
@@ -119,6 +119,7 @@ public sealed class DataValidation(
                     },
                 cancellationToken
             );
+            return RecordedUnits.AddAnomalies(report, schema, rows, before?.Schema ?? [], expected);
         }
         finally
         {

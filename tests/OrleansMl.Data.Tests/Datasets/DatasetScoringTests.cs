@@ -229,6 +229,26 @@ public sealed class DatasetScoringTests : IDisposable
         Assert.Equal(999, report.Chunks.Sum(chunk => chunk.Rows));
     }
 
+    [Fact]
+    public async Task A_job_warns_once_about_an_input_with_another_unit_than_in_training()
+    {
+        var manifest = await ImportAsync();
+        var report = new Report();
+        DatasetColumn[] training = [.. manifest.Schema.Select(c => c with { Unit = "€" })];
+        manifest = manifest with
+        {
+            Schema = [.. training.Select(c => c.Name is "x" or "id" ? c with { Unit = "$" } : c)],
+        };
+
+        await RunAsync(Job(manifest, null, 300), manifest, report, training: training);
+
+        var warning = Assert.Single(
+            report.Commits[0].Reading,
+            note => note.Contains("unit", StringComparison.Ordinal)
+        );
+        Assert.StartsWith("column 'x' has the unit '$' in the new rows, but the unit '€'", warning);
+    }
+
     private async Task<DatasetManifest> ImportAsync()
     {
         _import.Options.MaxRowsPerShard = 300;
@@ -244,7 +264,8 @@ public sealed class DatasetScoringTests : IDisposable
         InferenceJobSnapshot job,
         DatasetManifest manifest,
         Report report,
-        ModelSignature? signature = null
+        ModelSignature? signature = null,
+        IReadOnlyList<DatasetColumn>? training = null
     ) =>
         new DatasetScoring(
             new ScoringCalls(_model.Models, TimeProvider.System),
@@ -257,6 +278,7 @@ public sealed class DatasetScoringTests : IDisposable
             job,
             manifest,
             new RowInputs(signature ?? Signature, RowSource.Of(manifest)),
+            training ?? [],
             50,
             report,
             Cancel

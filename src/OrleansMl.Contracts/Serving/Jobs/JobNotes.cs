@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Jobs;
 
 /// <summary>Notes on the rows of a job.</summary>
@@ -41,4 +43,9 @@ public sealed record JobNotes
     /// <summary>How columns were matched to an imported model's inputs, if not by their exact names; otherwise null.</summary>
     [Id(20)]
     public string? ColumnMatch { get; init; }
+
+    /// <summary>A message for each input column whose unit differs from its unit in the training data; null if there is none.</summary>
+    [Id(30)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? UnitWarnings { get; init; }
 }

@@ -86,6 +86,21 @@ internal sealed class TextSource : IRowSource
 
     public TableOptions? Layout { get; }
 
+    public IReadOnlyDictionary<string, string>? Units
+    {
+        get
+        {
+            var units = new Dictionary<string, string>();
+            foreach (var (column, place) in Schema.Zip(_kept))
+            {
+                var stored = _request.AppendTo?.Schema.FirstOrDefault(c => c.Name == column.Name);
+                if (UnitWarnings.FindOtherUnit(_table.FactsOf(place), stored) is { } unit)
+                    units[column.Name] = unit;
+            }
+            return units.Count > 0 ? units : null;
+        }
+    }
+
     public TableOptions Form
     {
         get

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Data.Datasets.Tables.Cells;
+using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -22,18 +22,25 @@ internal static class UnitWarnings
         if (facts is { FirstSigned: { } first, SignConflict: { } other })
             return $"warning: column '{name}' mixes '{first.Text}' (line {first.Line}) with '{other.Text}' (line {other.Line}). Percent and currency signs are ignored, not converted (10% is read as 10), so use one format throughout the column";
 
-        var unit = facts.Sign ?? facts.Unit;
+        return FindOtherUnit(facts, reference) is { } unit
+            ? $"warning: {RecordedUnits.Describe(name, unit, reference!.Unit!, referenceName)}"
+            : null;
+    }
+
+    /// <summary>Returns the cells' unit if it differs from the reference's: empty for plain numbers, null if there is no difference.</summary>
+    public static string? FindOtherUnit(ColumnTypeEvidence facts, DatasetColumn? reference)
+    {
+        facts = facts.WithoutUnit;
+        var unit = facts.Sign ?? facts.Unit ?? "";
         var hasNumbers = facts.NumbersWithPoint + facts.NumbersWithComma + facts.Measured > 0;
         // Cells with several different units are rejected when they are read. Datasets of 0.2.0 record no units.
         if (
             reference?.Unit is null
             || !hasNumbers
             || facts.OtherUnit is not null
-            || UnitText.AreSame(unit.AsSpan(), reference.Unit.AsSpan())
+            || RecordedUnits.AreSame(unit, reference.Unit)
         )
             return null;
-
-        var found = unit is null ? "no unit" : $"the unit '{unit}'";
-        return $"warning: column '{name}' has {found} in the new rows, but the unit '{reference.Unit}' in {referenceName}. Units are ignored, not converted, so check that the values are on the same scale";
+        return unit;
     }
 }

@@ -6,10 +6,12 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Validation;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
@@ -17,6 +19,8 @@ namespace OrleansMl.Gateway.Serving.Files;
 internal sealed class DatasetPredictions(
     InferenceService service,
     PredictionStream stream,
+    ModelSignatures signatures,
+    TrainingMissingWords trainingImports,
     ILocalArtifacts artifacts,
     IDatasetShards shards
 )
@@ -49,9 +53,16 @@ internal sealed class DatasetPredictions(
             QueryReading.Text(context.Request, "version") ?? "latest",
             context
         );
+        var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
+        var training = await trainingImports.FindAsync(version, context.RequestAborted);
+        var warnings = RecordedUnits.CompareWithTraining(
+            dataset,
+            training.Columns,
+            TableInputs.Names(callers)
+        );
         var table = new ScoredTable(
             RowSource.Of(dataset),
-            Reading: [],
+            [.. warnings.Select(warning => $"warning: {warning}")],
             columns => ReadAsync(dataset, split, columns, context.RequestAborted)
         );
         await stream.WriteAsync(version, table, context);

@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Services.Projects;
+using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Gateway.Serving.Files;
 
@@ -61,14 +61,7 @@ internal sealed class TrainingMissingWords(
         CancellationToken cancellationToken
     )
     {
-        // With feature views, Dataset is the joined training set.
-        var lineage = (await models.FindVersionAsync(version, cancellationToken))?.Lineage;
-        if ((lineage?.Data?.Source ?? lineage?.Dataset) is not { } id)
-            return new TrainingImport(null, [], []);
-
-        var dataset = await grains
-            .GetGrain<IDatasetGrain>(id.Name)
-            .DescribeVersionAsync(id.Version, cancellationToken);
+        var dataset = await TrainingDatasets.FindAsync(models, grains, version, cancellationToken);
         var options = dataset?.Form is { } form
             ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
             : null;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Frozen;
+using OrleansMl.Core.Validation;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 
@@ -156,10 +157,7 @@ internal static class UnitText
 
     /// <summary>Whether two are one unit: day and days.</summary>
     public static bool AreSame(ReadOnlySpan<char> one, ReadOnlySpan<char> other) =>
-        one.SequenceEqual(other) || IsPlural(one, other) || IsPlural(other, one);
-
-    private static bool IsPlural(ReadOnlySpan<char> many, ReadOnlySpan<char> one) =>
-        one.Length > 1 && many.Length == one.Length + 1 && many[^1] == 's' && many.StartsWith(one);
+        RecordedUnits.AreSame(one, other);
 
     // Hours of the clock have words too.
     private static bool IsWord(ReadOnlySpan<char> unit)
