@@ -1,6 +1,10 @@
+using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Validation;
+using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.Tables;
+using OrleansMl.Services.Validation;
 
 namespace OrleansMl.Data.Tests.Datasets;
 
@@ -27,6 +31,74 @@ public sealed class UnitWarningTests : IDisposable
             $"{warning} in the existing rows",
             Assert.Single(await AppendAsync(dataset, later))
         );
+        var stored = await ImportAsync(later);
+        Assert.Contains(
+            $"{warning} in the training data",
+            Assert.Single(RecordedUnits.CompareWithTraining(stored, dataset.Schema, ["x"]))
+        );
+    }
+
+    [Theory]
+    [InlineData("$11 $24", true)]
+    [InlineData("11 24", false)]
+    public async Task Validation_and_scoring_find_the_unit_of_appended_rows(
+        string cells,
+        bool blocks
+    )
+    {
+        var dataset = await ImportAsync("€10 €25");
+        var added = await _import.RunAsync(
+            new DatasetImportRequest
+            {
+                Name = "d",
+                Files = [Write(cells)],
+                AppendTo = dataset,
+            }
+        );
+        var validation = new DataValidation(
+            _import.Artifacts,
+            new DatasetShards(_import.Artifacts, Options.Create(_import.Options)),
+            null!
+        );
+
+        var report = await validation.CheckAsync(
+            added.Schema,
+            added.Shards,
+            areAppended: true,
+            dataset,
+            new DataExpectations(),
+            TestContext.Current.CancellationToken
+        );
+
+        var anomaly = Assert.Single(report.Anomalies, found => found.Kind is AnomalyKind.Kind);
+        Assert.Contains("but the unit '€' in the existing rows", anomaly.Text);
+        Assert.Equal(blocks, anomaly.Blocks);
+        Assert.Single(
+            RecordedUnits.CompareWithTraining(Import.Commit(added, dataset), dataset.Schema, ["x"])
+        );
+    }
+
+    [Fact]
+    public async Task Parquet_numbers_get_no_warning_for_lacking_a_unit()
+    {
+        var dataset = await ImportAsync("€10 €25");
+        using var shard = await _import.Artifacts.AcquireAsync(
+            dataset.Shards[0].Artifact,
+            TestContext.Current.CancellationToken
+        );
+
+        using var table = new OpenTable(
+            new TableRequest
+            {
+                File = new DatasetSourceFile("t.parquet", shard.Path),
+                ExpectedNames = ["code", "x"],
+                TrainingColumns = dataset.Schema,
+            },
+            _import.Options
+        );
+
+        Assert.Contains(table.Schema, column => column.Name == "x");
+        Assert.Empty(Warnings(table.Reading));
     }
 
     [Theory]

@@ -106,9 +106,18 @@ internal sealed class OpenTable : ITable
     private string? FindUnitWarning(TableRequest request, string name, int column)
     {
         var trained = request.TrainingColumns.FirstOrDefault(known => known.Name == name);
-        return trained is null or { Kind: ColumnKind.Number or ColumnKind.Integer }
-            ? UnitWarnings.Find(name, _table.FactsOf(column), trained, "the training data")
-            : null;
+        if (trained is not (null or { Kind: ColumnKind.Number or ColumnKind.Integer }))
+            return null;
+
+        var facts = _table.FactsOf(column);
+        // Parquet numbers cannot carry a unit, so its absence says nothing about their scale.
+        if (
+            trained?.Unit is not null
+            && UnitWarnings.FindOtherUnit(facts, trained) is ""
+            && FileFormats.Of(request.File) == "parquet"
+        )
+            return null;
+        return UnitWarnings.Find(name, facts, trained, "the training data");
     }
 
     // A question about a column is asked when it is read, if it is.
