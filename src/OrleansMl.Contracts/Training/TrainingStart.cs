@@ -28,4 +28,8 @@ public sealed record TrainingStart
     /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
     [Id(11)]
     public bool IsCrossValidated { get; init; }
+
+    /// <summary>Whether inferred inputs keep the types that they have in the version. False for runs that release 0.2.0 submitted or may resume.</summary>
+    [Id(12)]
+    public bool KeepsInputTypes { get; init; }
 }

@@ -32,6 +32,7 @@ internal static class StartWeights
         {
             TrainedUntil = start.TrainedUntil,
             IsCrossValidated = start.IsCrossValidated,
+            KeepsInputTypes = start.KeepsInputTypes,
         };
     }
 

@@ -372,9 +372,13 @@ public sealed class RunSubmission(
         if (config.StartFrom is { } version)
         {
             (start, var network) = await starts.FindAsync(version.Model, cancellationToken);
+            // A silo of release 0.2.0 would infer the types again, and so reach another plan.
+            var keepsTypes = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
+            start = start with { KeepsInputTypes = keepsTypes };
             from = new ModelStart($"{start.Version}", network, start.Dataset)
             {
                 IsCrossValidated = start.IsCrossValidated,
+                KeepsInputTypes = start.KeepsInputTypes,
             };
         }
 

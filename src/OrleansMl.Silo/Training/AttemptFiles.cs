@@ -50,6 +50,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                     Dataset = start.Dataset,
                     TrainedUntil = start.TrainedUntil,
                     IsCrossValidated = start.IsCrossValidated,
+                    KeepsInputTypes = start.KeepsInputTypes,
                 }
                 : null,
             ScratchDirectory = scratch,

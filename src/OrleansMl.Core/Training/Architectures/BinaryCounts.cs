@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Datasets;
+
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>Training rows that are false and true, of a column of booleans or of 0 and 1.</summary>
@@ -20,6 +22,10 @@ internal sealed record BinaryCounts(long False, long True)
         long Count(bool truth) =>
             column.Train.Values.Where(v => TruthOf(v.Value) == truth).Sum(v => v.Count);
     }
+
+    /// <summary>Returns whether a split holds nothing but booleans, or 0 and 1.</summary>
+    public static bool Fits(ColumnStatistics split) =>
+        !split.ValuesTruncated && split.Values.All(v => TruthOf(v.Value) is not null);
 
     private static bool? TruthOf(string value) =>
         value switch

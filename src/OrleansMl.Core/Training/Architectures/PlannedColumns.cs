@@ -71,7 +71,8 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
     private long RowsOf(string split) =>
         dataset.Statistics.FirstOrDefault(s => s.Split == split)?.Rows ?? 0;
 
-    private static ColumnKind[] Kinds(FeatureType type) =>
+    /// <summary>Returns the kinds of column that a feature of a type can read.</summary>
+    public static ColumnKind[] Kinds(FeatureType type) =>
         type switch
         {
             FeatureType.Number => [ColumnKind.Number, ColumnKind.Integer],

@@ -71,7 +71,7 @@ public static class TrainingPlanner
         var columns = new PlannedColumns(dataset, reading);
         var hasRows = columns.TrainRows > 0;
         var (listed, inputs, leftOut) = hasRows
-            ? AllInputs.List(config, dataset, reading, start?.InputNames())
+            ? AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes())
             : (config, [], []);
         start = start is null ? null : FeatureMatching.Align(start, listed);
         ProbabilisticTargets.CheckInputs(listed, dataset, reading);

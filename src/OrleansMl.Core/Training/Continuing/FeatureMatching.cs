@@ -63,6 +63,31 @@ internal static class FeatureMatching
         };
     }
 
+    /// <summary>Describes, by column, the inputs that are not reused because their type changed, such as <c>'paid' from binary to category</c>.</summary>
+    public static Dictionary<string, string> FindTypeChanges(
+        ModelPlan model,
+        ModelStart start,
+        WeightTransfer weights
+    )
+    {
+        var changes = new Dictionary<string, string>();
+        var added = model
+            .Inputs.Where(input => !weights.Inputs.Contains(input.Name))
+            .ToLookup(input => input.Column);
+        foreach (var old in start.Plan.Inputs.Where(old => !weights.Inputs.Contains(old.Name)))
+        {
+            var before = TypeOf(old.Transform);
+            foreach (var now in added[old.Column].Select(input => TypeOf(input.Transform)))
+            {
+                if (now != before)
+                    changes[old.Column] = $"'{old.Column}' from {Word(before)} to {Word(now)}";
+            }
+        }
+        return changes;
+
+        static string Word(FeatureType type) => type.ToString().ToLowerInvariant();
+    }
+
     /// <summary>Returns the new name of each earlier feature, by its earlier name.</summary>
     private static Dictionary<string, string> Match(List<Feature> earlier, List<Feature> current)
     {
@@ -107,7 +132,8 @@ internal static class FeatureMatching
             output.Loss.Kind is LossKind.Quantile ? (float)output.Loss.Share : null
         );
 
-    private static FeatureType TypeOf(InputTransform transform) =>
+    /// <summary>Returns the type of the input that a transform belongs to.</summary>
+    public static FeatureType TypeOf(InputTransform transform) =>
         transform switch
         {
             NumberTransform => FeatureType.Number,

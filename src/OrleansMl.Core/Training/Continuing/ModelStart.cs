@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Continuing;
 
@@ -28,11 +29,22 @@ public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId
     internal Dictionary<string, string> InputNames() =>
         Plan.Inputs.DistinctBy(input => input.Column).ToDictionary(i => i.Column, i => i.Name);
 
+    /// <summary>Returns the types that inferred inputs inherit, by column; null without <see cref="KeepsInputTypes"/>.</summary>
+    internal Dictionary<string, FeatureType>? InputTypes() =>
+        KeepsInputTypes
+            ? Plan
+                .Inputs.DistinctBy(input => input.Column)
+                .ToDictionary(i => i.Column, i => FeatureMatching.TypeOf(i.Transform))
+            : null;
+
     /// <summary>If its dataset is split by time: the end of the rows that it was trained on.</summary>
     public SplitBoundary? TrainedUntil { get; init; }
 
     /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
     public bool IsCrossValidated { get; init; }
+
+    /// <summary>Whether inferred inputs keep the types that they have in the version. False for runs that release 0.2.0 submitted or may resume.</summary>
+    public bool KeepsInputTypes { get; init; }
 
     /// <summary>Its input of a name, or null.</summary>
     public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);

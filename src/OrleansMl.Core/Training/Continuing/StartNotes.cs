@@ -15,10 +15,12 @@ internal static class StartNotes
         if (plan.Continuation is not { } continuation)
             return [];
         var taken = continuation.Weights;
+        var changed = FeatureMatching.FindTypeChanges(plan.Model, start, taken);
         List<string> added =
         [
             .. plan
                 .Model.Inputs.Where(input => !taken.Inputs.Contains(input.Name))
+                .Where(input => !changed.ContainsKey(input.Column))
                 .Select(input => $"the input '{input.Column}'"),
             .. taken.Trunk ? [] : (string[])["the combiner"],
             .. plan
@@ -39,11 +41,15 @@ internal static class StartNotes
                 .Select(column => $"the input '{column}'"),
         ];
 
-        if (added.Count + removed.Count == 0)
+        if (added.Count + removed.Count + changed.Count == 0)
             return [$"Warm start from {start.Version}: all inputs and outputs match."];
         var additions = added.Count == 0 ? "" : $"; new: {Join(added)}";
         var removals = removed.Count == 0 ? "" : $"; removed: {Join(removed)}";
-        return [$"Warm start from {start.Version}{additions}{removals}."];
+        var changes =
+            changed.Count == 0
+                ? ""
+                : $"; weights dropped because the type changed: {Join([.. changed.Values])}";
+        return [$"Warm start from {start.Version}{additions}{removals}{changes}."];
     }
 
     /// <summary>Returns a note if the start version was trained on rows that this run validates on.</summary>

@@ -135,9 +135,11 @@ internal static class StartRules
         var lacking = start
             .Plan.Inputs.Where(input => !weights.Inputs.Contains(input.Name))
             .ToList();
+        var changed = FeatureMatching.FindTypeChanges(model, start, weights);
+        var changes = changed.Count == 0 ? "" : $" (changed: {string.Join(", ", changed.Values)})";
         if (lacking.Count > 0)
             Report(
-                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}. In this configuration, those inputs are missing or have a different type. Add them with their original types, or remove start_from."
+                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}. In this configuration, those inputs are missing or have a different type{changes}. Add them with their original types, or remove start_from."
             );
 
         foreach (var head in model.Heads.Where(head => !weights.Heads.Contains(head.Name)))

@@ -70,6 +70,38 @@ public sealed class ColumnMatchingTests
         );
     }
 
+    [Theory]
+    [InlineData(true, "Warm start from m@1: all inputs and outputs match.")]
+    [InlineData(false, "the type changed: 'paid' from binary to category.")]
+    public void A_boolean_input_stays_binary_after_its_first_missing_values_unless_the_run_is_older(
+        bool keepsTypes,
+        string note
+    )
+    {
+        var first = TrainingPlanner.Plan(All, Payments(missing: 0)).Model;
+        var start = new ModelStart("m@1", first, null) { KeepsInputTypes = keepsTypes };
+
+        var plan = TrainingPlanner.Plan($"{All}\nstart_from: m@1", Payments(50), start: start);
+
+        Assert.Contains(plan.Notes, each => each.EndsWith(note, StringComparison.Ordinal));
+
+        static DatasetManifest Payments(long missing)
+        {
+            var (column, train) = Manifests.Values(
+                "paid",
+                ColumnKind.Boolean,
+                ("true", 600),
+                ("false", 400 - missing)
+            );
+            return Manifests.Of(
+                "d",
+                Manifests.Number("age"),
+                (column, train with { Missing = missing }),
+                Manifests.Number("y")
+            );
+        }
+    }
+
     [Fact]
     public void Files_for_a_released_version_with_ambiguous_names_may_use_columns_or_input_names()
     {

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
@@ -18,7 +19,8 @@ internal static class AllInputs
         TrainingConfig config,
         DatasetManifest dataset,
         DocumentReading reading,
-        IReadOnlyDictionary<string, string>? inherited = null
+        IReadOnlyDictionary<string, string>? inherited = null,
+        IReadOnlyDictionary<string, FeatureType>? inheritedTypes = null
     )
     {
         if (config.InputsExcept is not { } except)
@@ -41,6 +43,8 @@ internal static class AllInputs
             config.InputFeatures.Text,
             inherited
         );
+        if (inheritedTypes is not null)
+            choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
         if (config.LearnsRepresentation)
             choices =
             [
@@ -110,6 +114,34 @@ internal static class AllInputs
                 new(line, column, key, Quoted: false),
                 new ScalarNode(line, column, value, Quoted: true)
             );
+    }
+
+    /// <summary>Gives an input the type that it has in a warm start's version, if the column allows it.</summary>
+    private static ColumnChoice Inherit(
+        ColumnChoice choice,
+        DatasetManifest dataset,
+        IReadOnlyDictionary<string, FeatureType> types
+    )
+    {
+        if (choice.Type is null || !types.TryGetValue(choice.Column, out var type))
+            return choice;
+
+        var kind = dataset.Schema.First(column => column.Name == choice.Column).Kind;
+        var splits = dataset
+            .Statistics.SelectMany(split => split.Columns)
+            .Where(column => column.Column == choice.Column);
+        var fitsValues = type switch
+        {
+            FeatureType.Binary => splits.All(BinaryCounts.Fits),
+            FeatureType.Category => splits.Any(split => split.Values.Count > 0),
+            _ => true,
+        };
+        return fitsValues && PlannedColumns.Kinds(type).Contains(kind)
+            ? choice with
+            {
+                Type = type,
+            }
+            : choice;
     }
 
     private static string Named(List<ColumnChoice> left) =>
