@@ -72,6 +72,8 @@ internal static class SearchText
             );
         session.Table(["trial", "model", .. board.Metrics, "duration", "notes"], rows);
 
+        if (board.ScoreBasis is { } basis)
+            session.Line(basis);
         if (board.Level is { } level)
             session.Line(level);
         EvaluationText.ShowIntervals(session, state);

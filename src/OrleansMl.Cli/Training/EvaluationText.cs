@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Cli.Training;
 
@@ -51,10 +52,7 @@ internal static class EvaluationText
             session.Line(
                 $"{metrics.Count - MostMetrics} more metrics are in the output of --json."
             );
-        ShowMethod(
-            session,
-            evaluations.LastOrDefault(e => e.IntervalMethod is not null)?.IntervalMethod
-        );
+        ShowMethod(session, MetricIntervals.MethodOf(evaluations));
     }
 
     /// <summary>Prints the main scores of a search's final model, with their intervals.</summary>

@@ -76,6 +76,9 @@ public sealed record SearchState
     public IReadOnlyDictionary<string, double> Scores { get; init; } =
         new Dictionary<string, double>();
 
+    /// <summary>The number of rows on which <see cref="Scores"/> were computed; null if it is not known.</summary>
+    public long? ScoredRows { get; init; }
+
     /// <summary>The spread of the scores across folds.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();

@@ -77,6 +77,29 @@ public sealed class Leaderboard
         }
     }
 
+    /// <summary>States the folds and rows on which the final model was scored; null until it is trained.</summary>
+    public string? ScoreBasis
+    {
+        get
+        {
+            if (
+                State.Version is not { } version
+                || !TrainingConfigParser.TryParse(State.Configuration, out var config, out _)
+                || config.CrossValidation is not { } folds
+            )
+                return null;
+
+            var scored = folds.Tried ?? folds.Folds;
+            var rows = State.ScoredRows is { } count ? $" ({count:N0} rows)" : "";
+            var shared = scored > State.Folds ? "Some of these" : "These";
+            var advice =
+                scored == 1
+                    ? " One fold gives a noisy score; to score all folds, remove 'tried' from the selected configuration and train it."
+                    : "";
+            return $"{version} was scored on {scored} of {folds.Folds} cross-validation folds{rows}. {shared} rows also selected the model, so its scores are optimistic.{advice}";
+        }
+    }
+
     /// <summary>Reads what a search has found so far; null: nothing yet.</summary>
     public static Leaderboard? Of(WorkSnapshot work)
     {

@@ -125,6 +125,7 @@ public sealed class SearchFinalizer(
             Version = run.Version,
             Test = run.Evaluations.FirstOrDefault(e => e.Split == "test"),
             Scores = judged.Metrics,
+            ScoredRows = judged.Examples,
             Spread = judged.Spread,
             ConfidenceIntervals = judged.ConfidenceIntervals,
             IntervalMethod = judged.IntervalMethod,

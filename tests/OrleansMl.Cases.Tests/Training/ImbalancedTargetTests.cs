@@ -179,6 +179,10 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             "95% confidence intervals, which allow for the overlap of folds",
             search.Out
         );
+        Assert.Matches(
+            @"scored on \d+ of \d+ cross-validation folds \([\d,]+ rows\)\. These rows also selected",
+            search.Out
+        );
         Assert.Contains("did you mean 'recall'", misspelled.Error);
     }
 

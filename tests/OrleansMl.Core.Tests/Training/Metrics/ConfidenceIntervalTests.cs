@@ -13,6 +13,25 @@ public sealed class ConfidenceIntervalTests
 
     private readonly Random _random = new(11);
 
+    [Fact]
+    public void Splits_whose_intervals_have_different_methods_are_named()
+    {
+        var test = new Evaluation
+        {
+            Split = "test",
+            Examples = 10,
+            Metrics = new Dictionary<string, double>(),
+            IntervalMethod = "assume independent rows",
+        };
+        var folds = test with { Split = "cross_validation", IntervalMethod = "allow for overlap" };
+
+        Assert.Equal("assume independent rows", MetricIntervals.MethodOf([test]));
+        Assert.Equal(
+            "allow for overlap (cross_validation), and assume independent rows (test)",
+            MetricIntervals.MethodOf([folds, test])
+        );
+    }
+
     [Theory]
     [InlineData(0.0)]
     [InlineData(-3.8)]

@@ -39,6 +39,21 @@ public sealed class MetricIntervals
         }
     }
 
+    /// <summary>Combines the <see cref="Method"/> of several splits, and names the splits if their methods differ. Null without intervals.</summary>
+    public static string? MethodOf(IEnumerable<Evaluation> evaluations)
+    {
+        var methods = evaluations
+            .Where(evaluation => evaluation.IntervalMethod is not null)
+            .GroupBy(evaluation => evaluation.IntervalMethod, evaluation => evaluation.Split)
+            .ToList();
+        return methods.Count <= 1
+            ? methods.FirstOrDefault()?.Key
+            : string.Join(
+                ", and ",
+                methods.Select(splits => $"{splits.Key} ({string.Join(", ", splits.ToList())})")
+            );
+    }
+
     /// <summary>Computes the intervals of one output, by metric name.</summary>
     /// <param name="rows">The output's rows, in the order of the dependence's keys.</param>
     /// <param name="reported">The reported value of a metric, which its interval surrounds; null when the metric is not reported.</param>
