@@ -30,6 +30,11 @@ public sealed class InterpretabilitySectionTests
 
         var curve = section.Charts.Single(chart => chart.XLabel == "b").Series.Single();
         Assert.Equal(2, (curve.Y[^1] - curve.Y[0]) / (curve.X[^1] - curve.X[0]), 1e-9);
+        var exported = section.Data.Single(table => table.Name == "partial_dependence").Rows;
+        Assert.Equal(
+            curve.Y,
+            exported.Where(row => row[0].Text == "b").Select(row => row[3].Number!.Value)
+        );
         Assert.StartsWith(
             "The model makes almost no use of 'c' ",
             writer.Findings.Single().Message,

@@ -29,6 +29,7 @@ internal static class PartialDependence
             .Where(each => each.Grid.Length > 1)
             .Take(charts);
 
+        List<IReadOnlyList<ReportCell>> exported = [];
         foreach (var (rank, (feature, grid)) in grids.Index())
         {
             var means = Array.ConvertAll(grid, source => MeanWith(sample, rows, feature, source));
@@ -52,8 +53,40 @@ internal static class PartialDependence
                     ],
                 }
             );
+
+            foreach (var each in ElementsOf(sample, element))
+            {
+                foreach (var (point, source) in grid.Index())
+                    exported.Add([
+                        sample.Names[feature],
+                        ValueOf(sample.Table, feature, source),
+                        context.Classes.ElementAtOrDefault(each),
+                        means[point][each],
+                        (double)rows,
+                    ]);
+            }
         }
+        if (exported.Count == 0)
+            return;
+
+        section.AddData(
+            new ReportTable
+            {
+                Name = "partial_dependence",
+                Title = "Partial dependence",
+                Columns = ["feature", "value", "explained_class", "mean_prediction", "rows"],
+                Rows = exported,
+            }
+        );
+        section.AddNote(
+            $"Partial dependence is averaged over {rows:N0} rows. It is plotted in the console and with --html, and --export writes it to partial_dependence.csv."
+        );
     }
+
+    private static ReportCell ValueOf(FeatureTable table, int feature, int row) =>
+        HasLabels(table.Features[feature])
+            ? (ReportCell)table.Text(feature, row)
+            : (ReportCell)table.Number(feature, row);
 
     /// <summary>Returns rows whose values form the grid: the most frequent categories, or evenly spaced quantiles.</summary>
     private static int[] GridOf(FeatureTable table, int feature, int points)
