@@ -19,10 +19,11 @@ internal static class SearchText
         if (Leaderboard.Of(work) is not { State: var state } board)
             return $"search {work.Id}: {work.Phase.ToString().ToLowerInvariant()}";
         var metric = state.Metrics[0];
-        return $"{state.Trials.Count(trial => trial.IsEnded)} trials"
+        var ended = state.Trials.Count(trial => trial.IsEnded);
+        return $"{ended} {(ended == 1 ? "trial" : "trials")}"
             + (
                 board.Ranked is [var best, ..]
-                    ? $", best {metric} {Leaderboard.Score(best.Metrics, best.Spread, metric)} ({best.Space})"
+                    ? $", best {metric} {Leaderboard.Score(best.Metrics, best.Spread, metric)} ({board.NameOf(best)})"
                     : ""
             )
             + (
@@ -59,7 +60,7 @@ internal static class SearchText
         foreach (var trial in board.Ranked.Take(Shown))
             Add(
                 $"{trial.Number}",
-                trial.Space,
+                board.NameOf(trial),
                 metric => Leaderboard.Score(trial.Metrics, trial.Spread, metric),
                 TextFormat.Seconds(trial.Seconds),
                 board.RemarkOn(trial)
@@ -78,7 +79,7 @@ internal static class SearchText
             session.Line(level);
         EvaluationText.ShowIntervals(session, state);
         foreach (var failed in state.Trials.Where(trial => trial.Error is not null).Take(3))
-            session.Line($"trial {failed.Number} ({failed.Space}): {failed.Error}");
+            session.Line($"trial {failed.Number} ({board.NameOf(failed)}): {failed.Error}");
         foreach (var note in state.Notes)
             session.Line($"note: {note}");
         RunText.Warnings(session, state.Warnings);

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
 
 namespace OrleansMl.Cli.Training;
 
@@ -33,7 +34,9 @@ internal sealed class RunLines(TimeProvider timeProvider)
         }
         foreach (var point in e.Points)
         {
-            if (point.Series != "step")
+            if (point.Series == "cross_validation")
+                lines.Add(Describe(NameFold(e.Run.Spec, point), point));
+            else if (point.Series != "step")
                 Add(point);
         }
         // The final findings, which come with the history, are printed with the run's result.
@@ -74,8 +77,18 @@ internal sealed class RunLines(TimeProvider timeProvider)
                     _shownAt = point.ElapsedSeconds;
             }
             (_isShown ? lines : _held).Add(
-                $"{(isRound ? "step" : "epoch")} {period.Number} {point.Series}: {TextFormat.Metrics(point.Values)} ({TextFormat.Seconds(point.ElapsedSeconds)})"
+                Describe($"{(isRound ? "step" : "epoch")} {period.Number} {point.Series}", point)
             );
         }
     }
+
+    private static string Describe(string label, MetricPoint point) =>
+        $"{label}: {TextFormat.Metrics(point.Values)} ({TextFormat.Seconds(point.ElapsedSeconds)})";
+
+    // A fold takes one step for each member of an ensemble.
+    private static string NameFold(TrainingRunSpec spec, MetricPoint point) =>
+        TrainingConfigParser.TryParse(spec.Config, out var config, out _)
+        && config.CrossValidation is { } folds
+            ? $"fold {point.Step / Math.Max(1, config.Members.Count)} of {folds.Tried ?? folds.Folds}"
+            : "fold";
 }

@@ -133,6 +133,13 @@ public sealed class Leaderboard
         );
     }
 
+    /// <summary>Returns a trial's display name: its search space, or its model family if the user defined the only space.</summary>
+    public string NameOf(SearchTrial trial)
+    {
+        ArgumentNullException.ThrowIfNull(trial);
+        return _customSpace.Value is null ? trial.Space : FamilyOf(trial);
+    }
+
     /// <summary>Returns a trial's model family, such as <c>boosted trees</c>.</summary>
     public string FamilyOf(SearchTrial trial)
     {

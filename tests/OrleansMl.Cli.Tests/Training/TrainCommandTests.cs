@@ -1,3 +1,4 @@
+using OrleansMl.Cli.Training;
 using OrleansMl.Client.Tests;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -8,6 +9,34 @@ namespace OrleansMl.Cli.Tests.Training;
 public sealed class TrainCommandTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public void Cross_validation_progress_names_the_fold()
+    {
+        const string Config = """
+            model: m
+            dataset: d
+            input_features: all
+            output_features: [{ name: y, type: number }]
+            model_type: trees
+            cross_validation: { folds: 5 }
+            """;
+        var run = Run(TrainingRunPhase.Running);
+        var point = new MetricPoint
+        {
+            Step = 2,
+            Epoch = 1,
+            Series = "cross_validation",
+            ElapsedSeconds = 1,
+            Values = new Dictionary<string, double> { ["rmse"] = 0.5 },
+        };
+
+        var lines = new RunLines(TimeProvider.System).Of(
+            Event(1, run with { Spec = run.Spec with { Config = Config } }, point)
+        );
+
+        Assert.Equal("fold 2 of 5: rmse 0.5 (1.0 s)", lines[^1]);
+    }
 
     [Fact]
     public async Task A_submitted_run_is_named_with_its_place_in_the_queue()
