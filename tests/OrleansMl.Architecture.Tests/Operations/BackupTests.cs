@@ -45,6 +45,12 @@ public sealed class BackupTests : IDisposable
         var restored = await RunAsync("restore", Backup, "--to", Restored);
 
         Assert.True(restored.Code == 0, restored.Output);
+        foreach (var path in new[] { Backup, Restored, Path.Combine(Restored, "oml.db") })
+        {
+            if (!OperatingSystem.IsWindows())
+                Assert.False(File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead), path);
+        }
+
         await using var copy = await OpenAsync(Restored);
         var unreferenced = await copy.GetRequiredService<IArtifactReferences>()
             .FindUnreferencedAsync([kept], Cancellation);
