@@ -61,7 +61,7 @@ internal sealed class MappingRule : ValueRule
                 path,
                 reading,
                 Choice is null
-                    ? $" with the keys {string.Join(", ", _keys.Select(k => k.Name))}."
+                    ? $". The keys of this mapping are {string.Join(", ", _keys.Select(k => k.Name))}."
                     : "."
             );
         if (Choice is null)

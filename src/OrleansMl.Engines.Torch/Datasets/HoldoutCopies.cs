@@ -96,7 +96,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         Removed = count;
         Notes =
         [
-            $"{Removed:N0} rows were excluded from training because their inputs duplicate a held-out row. To train on them, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split.",
+            $"{(Removed == 1 ? "1 row was" : $"{Removed:N0} rows were")} excluded from training because a held-out row has the same inputs. To train on all rows, remove the duplicates, or import the dataset with --group COLUMN so that duplicates stay in the same split.",
         ];
         return ([.. kept[true]], [.. kept[false].Select(row => row - train)]);
     }

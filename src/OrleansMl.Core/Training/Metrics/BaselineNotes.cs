@@ -83,7 +83,7 @@ public static class BaselineNotes
                 return $"'{text.Column}' was read as text although most of its values are numbers; import it with --column {text.Column}=number";
             return train.Examples < 50
                 ? $"{Count(train.Examples)} training rows are too few to learn the target"
-                : $"{(model.Inputs.Count == 1 ? "the input shows" : "the inputs show")} no predictive signal for the target, even in the training rows";
+                : $"the model does not beat the baseline on the training rows either, so it is undertrained or {(model.Inputs.Count == 1 ? "the input has" : "the inputs have")} no predictive signal";
         }
     }
 
