@@ -12,15 +12,15 @@ internal static partial class TimeOptions
     /// <param name="session">The command's session.</param>
     /// <param name="option">The option.</param>
     /// <param name="zone">The time zone of a value without a UTC offset.</param>
-    /// <exception cref="InvalidInputException">The value is not a time, or its day and month could be swapped.</exception>
+    /// <exception cref="InvalidInputException">The value is not a time, or is a date with dots whose day and month could be swapped.</exception>
     public static DateTimeOffset? GetTime(
         this CliSession session,
         Option<string?> option,
         DateTimeStyles zone
-    ) => session.Get(option) is { } text ? Parse(option.Name, text, zone) : null;
+    ) => session.Get(option) is { } text ? Parse(option.Name, text, zone, session.Note) : null;
 
     /// <summary>Parses the value of the option with this name.</summary>
-    public static DateTimeOffset Parse(string name, string text, DateTimeStyles zone)
+    public static DateTimeOffset Parse(string name, string text, DateTimeStyles zone, Action<string> warn)
     {
         var error =
             $"{name}: expected an ISO 8601 date or time, such as 2026-03-31 or 2026-03-31T14:05:00+02:00, got '{text}'.";
@@ -28,8 +28,15 @@ internal static partial class TimeOptions
             throw new InvalidInputException(error);
 
         // The parser above always reads the month first.
-        if (time.Day <= 12 && time.Day != time.Month && DayAndMonthFirst().IsMatch(text))
+        if (time.Day > 12 || time.Day == time.Month || !DayAndMonthFirst().IsMatch(text))
+            return time;
+        if (text.Split('.').Length > 2)
             throw new InvalidInputException($"{error} The order of day and month is ambiguous.");
+
+        // Scripts that were written for earlier releases may rely on the US order.
+        warn(
+            $"warning: {name} '{text}' was read with the month first, as {time:yyyy-MM-dd}. To avoid the ambiguity, write dates as YYYY-MM-DD."
+        );
         return time;
     }
 
