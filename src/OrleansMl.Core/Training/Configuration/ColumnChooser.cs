@@ -91,7 +91,11 @@ public static class ColumnChooser
         if (train is null || train.Count == 0)
             return Without("is missing in every training row");
         if (IsConstant(column, train))
-            return Without("has the same value in every training row");
+            return Without(
+                train.Missing == 0
+                    ? "has the same value in every training row"
+                    : "has only one value besides missing values; if being missing is informative, add a boolean column for it"
+            );
         switch (column.Kind)
         {
             case ColumnKind.Text when takesRemarks && TagTexts.IsIn(train):
