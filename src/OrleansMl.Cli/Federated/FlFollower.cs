@@ -38,6 +38,7 @@ internal static class FlFollower
             )!;
             if (!session.Json || !eachChange)
                 session.Result(last, () => Finish(session, last));
+            FlText.NoteResampling(session, last);
             return last.Phase == FederatedJobPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)

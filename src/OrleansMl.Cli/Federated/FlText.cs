@@ -21,6 +21,13 @@ internal static class FlText
             session.Note($"note: {note}");
     }
 
+    /// <summary>Writes a note to standard error if cohorts were resampled, which the reported ε ignores.</summary>
+    public static void NoteResampling(CliSession session, FederatedJobSnapshot job)
+    {
+        if (FederatedNotes.DescribeResampling(job) is { } note)
+            session.Note($"note: {note}");
+    }
+
     public static void Show(CliSession session, FederatedJobSnapshot job)
     {
         Notes(session, job);
@@ -44,6 +51,7 @@ internal static class FlText
             session.Line(
                 $"privacy: ε {TextFormat.Number(privacy.Epsilon)} spent at δ {privacy.Delta:0.##E+0}"
             );
+        NoteResampling(session, job);
         if (job.Error is not null)
             session.Line(
                 job.Phase switch

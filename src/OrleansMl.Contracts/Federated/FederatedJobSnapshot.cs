@@ -83,4 +83,8 @@ public sealed record FederatedJobSnapshot
     /// <summary>Bytes of updates that devices sent, over all rounds.</summary>
     [Id(18)]
     public long BytesUp { get; init; }
+
+    /// <summary>The number of Poisson cohorts that were below the quorum and were sampled again. The reported ε does not account for them.</summary>
+    [Id(19)]
+    public int ResampledCohorts { get; init; }
 }

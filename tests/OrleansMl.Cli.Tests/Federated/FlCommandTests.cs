@@ -183,6 +183,28 @@ public sealed class FlCommandTests
         Assert.Matches(@"metric +test\s+rows +10,000\s+accuracy +0.8125", run.Out);
     }
 
+    [Theory]
+    [InlineData("show")]
+    [InlineData("watch")]
+    public async Task Resampled_cohorts_get_a_note_about_epsilon(string verb)
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        var job = Job(FederatedJobPhase.Succeeded, 7) with { ResampledCohorts = 6 };
+        var privacy = new PrivacySpec { Type = PrivacyKind.Central, Epsilon = 8 };
+        gateway.OnJson(
+            "GET",
+            $"{Root}/phones",
+            job with
+            {
+                Spec = job.Spec with { Privacy = privacy },
+            }
+        );
+
+        var run = await CliRun.Of(gateway, "fl", verb, "phones");
+
+        Assert.StartsWith("note: 6 cohorts were below the quorum", run.Error);
+    }
+
     [Fact]
     public async Task Jobs_and_rounds_are_listed_in_tables()
     {

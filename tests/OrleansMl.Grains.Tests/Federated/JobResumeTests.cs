@@ -63,6 +63,28 @@ public sealed class JobResumeTests
         Assert.Null(done.Error);
     }
 
+    [Fact]
+    public async Task Poisson_cohorts_below_the_quorum_are_counted()
+    {
+        await using var world = await JobWorld.StartAsync();
+        await world.Devices.RegisterManyAsync(
+            [.. Enumerable.Range(1, 3).Select(i => (ReadOnlyMemory<byte>)new[] { (byte)i })],
+            new Dictionary<string, string>(),
+            GrainCluster.Cancel
+        );
+        var spec = JobWorld.Spec("phones");
+        await world.SubmitAsync(
+            spec with
+            {
+                Cohort = spec.Cohort with { Selection = CohortSelection.Poisson, Rate = 1e-6 },
+            }
+        );
+
+        var waiting = await world.WaitAsync("phones", now => now.Error is not null);
+
+        Assert.True(waiting.ResampledCohorts > 0);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

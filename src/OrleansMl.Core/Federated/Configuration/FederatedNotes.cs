@@ -21,6 +21,20 @@ public static class FederatedNotes
         return [.. Aggregation(spec), .. Privacy(spec)];
     }
 
+    /// <summary>Returns a message if resampled cohorts may make the job's reported ε too low; otherwise null.</summary>
+    public static string? DescribeResampling(FederatedJobSnapshot job)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        if (job.ResampledCohorts == 0 || job.Spec.Privacy is not { Type: PrivacyKind.Central })
+            return null;
+
+        var cohorts =
+            job.ResampledCohorts == 1
+                ? "1 cohort was below the quorum and was"
+                : $"{job.ResampledCohorts:N0} cohorts were below the quorum and were";
+        return $"{cohorts} sampled again, so the reported ε may be too low. Lower cohort.quorum.";
+    }
+
     private static IEnumerable<string> Aggregation(FederatedSpec spec)
     {
         var (rule, strategy) = (spec.Aggregation.Rule, spec.Strategy.Type);

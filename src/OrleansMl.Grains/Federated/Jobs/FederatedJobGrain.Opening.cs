@@ -155,10 +155,15 @@ internal sealed partial class FederatedJobGrain
         {
             // Poisson sampling needs a new seed to produce a different cohort. A fixed-size sample only grows when
             // more devices register.
-            if (spec.Cohort.Selection is CohortSelection.Poisson)
+            var isPoisson = spec.Cohort.Selection is CohortSelection.Poisson;
+            if (isPoisson)
                 _redraws++;
+
+            // Waiting for devices does not favor large cohorts as long as no cohort can reach the quorum.
+            var raisesRate = isPoisson && cohort.Population >= spec.Cohort.Quorum;
             return state with
             {
+                ResampledCohorts = state.ResampledCohorts + (raisesRate ? 1 : 0),
                 OpenAt = Now + RetryInterval,
                 Error =
                     $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",

@@ -326,6 +326,7 @@ internal sealed partial class FederatedJobGrain
             LastRound = state.LastRound,
             Base = state.Bases.Count > 0 ? state.Bases[^1] : null,
             Privacy = state.Privacy,
+            ResampledCohorts = state.ResampledCohorts,
             Version = state.Version,
             PauseRequested = state.PauseRequested,
             Error = state.Error ?? _blockedReason ?? DescribeMissingDevices(state),

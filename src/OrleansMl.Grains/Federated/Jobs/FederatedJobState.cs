@@ -152,4 +152,8 @@ internal sealed record FederatedJobState
     /// <summary>Bytes that devices uploaded in finished rounds.</summary>
     [Id(36)]
     public long BytesUp { get; init; }
+
+    /// <summary>Poisson cohorts that were below the quorum and were sampled again.</summary>
+    [Id(37)]
+    public int ResampledCohorts { get; init; }
 }
