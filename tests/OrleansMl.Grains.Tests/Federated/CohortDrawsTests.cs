@@ -91,6 +91,14 @@ public sealed class CohortDrawsTests
 
             // The expected count is 80, with a standard deviation of 8. Shared random numbers give 4, 153 and 72.
             Assert.All(sampled, count => Assert.InRange(count, 50, 110));
+
+            // With central privacy, a new device counts at once, although the registry has cached its count.
+            await devices.RegisterAsync(new byte[16], new Dictionary<string, string>(), Token);
+            job = job with
+            {
+                Privacy = new PrivacySpec { Type = PrivacyKind.Central, Epsilon = 8 },
+            };
+            Assert.Equal(4, (await draws.DrawAsync(job, 1, [], Token)).Population);
         }
         finally
         {

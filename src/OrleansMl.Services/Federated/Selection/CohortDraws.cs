@@ -44,10 +44,9 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         };
         if (spec.Selection is CohortSelection.Poisson)
         {
-            // Counting excluded devices would sample the others more often than the privacy accountant assumes.
-            // Other jobs count all devices, so that their cohorts keep their size.
-            var hasExclusions = resting.Count > 0 || double.IsFinite(draw.MostPrivacyRho);
-            if (hasExclusions && job.Privacy is { Type: PrivacyKind.Central })
+            // The cached count can be out of date and includes excluded devices, so it would give a different sampling
+            // rate than the privacy accountant assumes. Other jobs use it, so that their cohorts keep their size.
+            if (job.Privacy is { Type: PrivacyKind.Central })
                 population = await devices.CountEligibleAsync(draw, cancellationToken);
 
             // The registry picks the members with the seed itself, and their number must be independent of that choice.
