@@ -58,7 +58,7 @@ internal sealed class FakeFederation : IAsyncDisposable
                     Onnx = ArtifactId.Of("model"u8),
                     Signature = new ModelSignature
                     {
-                        Inputs = [],
+                        Inputs = [Input("a"), Input("b"), Input("c"), Input("d")],
                         Outputs = [],
                         ClassLabels = ["0", "1"],
                     },
@@ -204,6 +204,14 @@ internal sealed class FakeFederation : IAsyncDisposable
             Phase = _round > Rounds ? FederatedJobPhase.Succeeded : FederatedJobPhase.Running,
             Revision = _round,
             Round = _round,
+        };
+
+    private static TensorSignature Input(string name) =>
+        new()
+        {
+            Name = name,
+            Datatype = "FP32",
+            Shape = [-1],
         };
 
     private static DevicePlan Plan(int round) =>

@@ -124,48 +124,24 @@ public sealed class SimulateCommandTests : IDisposable
     public async Task Rows_of_a_dataset_that_are_true_or_false_are_classes()
     {
         await using var federation = await FakeFederation.StartAsync();
-        var dataset = new DatasetVersionId("parcels", 1);
-        federation
-            .Gateway.OnJson(
-                "GET",
-                "/api/v1/datasets/parcels/versions/latest",
-                new DatasetManifest
-                {
-                    Id = dataset,
-                    Schema =
-                    [
-                        new DatasetColumn
-                        {
-                            Name = "late",
-                            Kind = ColumnKind.Boolean,
-                            TruthWords = ["no", "yes"],
-                        },
-                    ],
-                    Shards = [],
-                    Splits = new SplitPolicy(),
-                    Statistics = [],
-                    Rows = Images,
-                    Bytes = 1,
-                }
-            )
-            .On(
-                "GET",
-                "/api/v1/datasets/parcels/versions/1/rows",
-                (context, count) =>
-                    FakeGateway.Json(
-                        context,
-                        new DatasetPreview { Dataset = dataset, Rows = count == 1 ? Parcels() : [] }
-                    )
-            );
 
-        var run = await RunAsync(
-            federation,
-            "seed: 4",
-            data: "{ type: dataset, name: parcels, inputs: [a, b, c, d], target: late }"
-        );
+        var run = await RunOnParcelsAsync(federation, "a, b, c, d");
 
         Assert.Equal("", run.Error);
         Assert.Equal(9, federation.Updates.Count);
+    }
+
+    [Fact]
+    public async Task Input_columns_are_matched_to_the_model_by_name()
+    {
+        await using var ordered = await FakeFederation.StartAsync();
+        await using var shuffled = await FakeFederation.StartAsync();
+
+        await RunOnParcelsAsync(ordered, "a, b, c, d");
+        var run = await RunOnParcelsAsync(shuffled, "c, a, d, b");
+
+        Assert.Equal((0, ""), (run.Code, run.Error));
+        Assert.Equal(ordered.Updates.Values, shuffled.Updates.Values);
     }
 
     [Fact]
@@ -202,6 +178,49 @@ public sealed class SimulateCommandTests : IDisposable
                     },
                 }),
         ];
+
+    private Task<CliRun> RunOnParcelsAsync(FakeFederation federation, string inputs)
+    {
+        var dataset = new DatasetVersionId("parcels", 1);
+        federation
+            .Gateway.OnJson(
+                "GET",
+                "/api/v1/datasets/parcels/versions/latest",
+                new DatasetManifest
+                {
+                    Id = dataset,
+                    Schema =
+                    [
+                        new DatasetColumn
+                        {
+                            Name = "late",
+                            Kind = ColumnKind.Boolean,
+                            TruthWords = ["no", "yes"],
+                        },
+                    ],
+                    Shards = [],
+                    Splits = new SplitPolicy(),
+                    Statistics = [],
+                    Rows = Images,
+                    Bytes = 1,
+                }
+            )
+            .On(
+                "GET",
+                "/api/v1/datasets/parcels/versions/1/rows",
+                (context, count) =>
+                    FakeGateway.Json(
+                        context,
+                        new DatasetPreview { Dataset = dataset, Rows = count == 1 ? Parcels() : [] }
+                    )
+            );
+
+        return RunAsync(
+            federation,
+            "seed: 4",
+            data: $"{{ type: dataset, name: parcels, inputs: [{inputs}], target: late }}"
+        );
+    }
 
     private async Task<CliRun> RunAsync(
         FakeFederation federation,

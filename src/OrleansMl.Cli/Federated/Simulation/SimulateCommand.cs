@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;
@@ -67,7 +68,10 @@ internal static class SimulateCommand
                 session.Stopping
             );
         FlText.Notes(session, job);
-        var classes = await ClassesAsync(session, job);
+        var signature = await FindSignatureAsync(session, job);
+        var classes = signature?.ClassLabels ?? [];
+        if (signature is not null && spec.Data.Dataset is not null)
+            examples = MatchInputs(session, examples, signature);
         var tally = new SimulationStatistics();
         var population = new SimulatedPopulation(spec, tally);
         await population.RegisterAsync(
@@ -104,19 +108,36 @@ internal static class SimulateCommand
         return code;
     }
 
-    private static async Task<IReadOnlyList<string>> ClassesAsync(
+    /// <summary>Puts the columns in the model's order, because devices feed the model by position.</summary>
+    private static SimulationExamples MatchInputs(
+        CliSession session,
+        SimulationExamples examples,
+        ModelSignature signature
+    )
+    {
+        string[] names = [.. signature.Inputs.Select(input => input.Column ?? input.Name)];
+        if (examples.Reorder(names) is { } reordered)
+            return reordered;
+
+        session.Note(
+            $"note: data.inputs names different columns than the model was trained on, so they are matched by position. The model's inputs are, in order: {string.Join(", ", names)}."
+        );
+        return examples;
+    }
+
+    private static async Task<ModelSignature?> FindSignatureAsync(
         CliSession session,
         FederatedJobSnapshot job
     )
     {
         if (job.Spec.Model.Start is not { } start)
-            return [];
+            return null;
         var version = await session.Client.Models.GetVersionAsync(
             start.Name,
             $"{start.Version}",
             session.Stopping
         );
-        return version.Signature.ClassLabels;
+        return version.Signature;
     }
 
     private static async Task<byte[]> SecretAsync(string? file, CancellationToken cancellationToken)

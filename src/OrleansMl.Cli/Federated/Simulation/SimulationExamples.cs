@@ -43,6 +43,9 @@ internal sealed class SimulationExamples
     /// <summary>Values of an example.</summary>
     public int Width { get; }
 
+    /// <summary>The position of each input column's values in an example; empty for IDX files.</summary>
+    private List<(string Name, int Start, int Length)> Columns { get; init; } = [];
+
     /// <summary>Reads two IDX files.</summary>
     /// <exception cref="InvalidInputException">A file is damaged, or the two don't belong together.</exception>
     public static async Task<SimulationExamples> ReadFilesAsync(
@@ -101,10 +104,16 @@ internal sealed class SimulationExamples
                 cancellationToken
             )
             .Take(data.Most == 0 ? int.MaxValue : data.Most);
+        List<(string Name, int Start, int Length)> columns = [];
         await foreach (var row in rows)
         {
             foreach (var column in data.Inputs)
+            {
+                var start = inputs.Count;
                 AddNumbers(inputs, DatasetRows.Value(row, column), column);
+                if (targets.Count == 0)
+                    columns.Add((column, start, inputs.Count - start));
+            }
             var value = DatasetRows.Value(row, data.Target);
             // The model knows truth values by the words that the file had for them.
             targets.Add(
@@ -124,9 +133,36 @@ internal sealed class SimulationExamples
                     ? [CategoryText.Of(target, false), CategoryText.Of(target, true)]
                     : null
             )
+            {
+                Columns = columns,
+            }
             : throw new InvalidInputException(
                 $"dataset {data.Dataset} has no rows in split {data.Split}."
             );
+    }
+
+    /// <summary>Returns the examples with their columns in the given order, or null if they have different columns.</summary>
+    public SimulationExamples? Reorder(IReadOnlyList<string> names)
+    {
+        var own = Columns.Select(column => column.Name).ToList();
+        if (own.SequenceEqual(names))
+            return this;
+        if (!own.Order(StringComparer.Ordinal).SequenceEqual(names.Order(StringComparer.Ordinal)))
+            return null;
+
+        int[] sources =
+        [
+            .. names
+                .Select(name => Columns[own.IndexOf(name)])
+                .SelectMany(column => Enumerable.Range(column.Start, column.Length)),
+        ];
+        var inputs = new float[_inputs.Length];
+        for (var row = 0; row < Count; row++)
+        {
+            for (var i = 0; i < Width; i++)
+                inputs[(row * Width) + i] = _inputs[(row * Width) + sources[i]];
+        }
+        return new SimulationExamples(inputs, _targets, _groups, _truth);
     }
 
     /// <summary>Deals them out.</summary>

@@ -39,8 +39,12 @@ public sealed record SimulationData
     [Words("train", "validation", "test")]
     public string Split { get; init; } = "train";
 
-    /// <summary>Its columns that go into the model, in the model's order; an image or a vector counts as one.</summary>
-    [Key("The input columns, in the model's order.", For = "dataset", Required = true)]
+    /// <summary>The columns that go into the model; an image or a vector counts as one.</summary>
+    [Key(
+        "The input columns. If they have the names of the starting model's inputs, their order does not matter. Otherwise, list them in the model's order.",
+        For = "dataset",
+        Required = true
+    )]
     [Count(1, 10_000)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Inputs { get; init; } = [];
