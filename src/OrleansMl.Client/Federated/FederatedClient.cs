@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated;
@@ -23,6 +24,25 @@ public sealed class FederatedClient : IFederatedClient
             options ?? new DeviceSessionOptions(),
             cancellationToken
         );
+
+    /// <summary>Creates a token with which any number of new devices can register. Requires the Operate permission.</summary>
+    /// <param name="lifetime">How long the token is valid, from one minute to 365 days.</param>
+    /// <param name="project">The project whose jobs the devices take part in; null means the caller's only project, or else the default project.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The value for <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public async Task<string> CreateEnrolmentTokenAsync(
+        TimeSpan lifetime,
+        string? project = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var request = new { ExpiresInSeconds = lifetime.TotalSeconds, Project = project };
+        var response = await _transport
+            .At("api/v1/federated/enrolments")
+            .PostAsync<JsonElement>(GatewayContent.Json(request), cancellationToken);
+        return response.GetProperty("token").GetString()!;
+    }
 
     /// <summary>Starts a job. Submitting the same document again returns the same job.</summary>
     /// <param name="document">The job's definition as YAML or JSON. For an example, see examples/federated-fashion.yaml.</param>

@@ -11,6 +11,13 @@ public interface IFederatedClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="FederatedClient.CreateEnrolmentTokenAsync"/>
+    Task<string> CreateEnrolmentTokenAsync(
+        TimeSpan lifetime,
+        string? project = null,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="FederatedClient.SubmitAsync"/>
     Task<FederatedJobSnapshot> SubmitAsync(
         string document,

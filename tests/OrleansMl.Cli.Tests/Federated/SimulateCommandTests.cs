@@ -156,6 +156,23 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Contains("The examples have 1 values each, but the model expects 4.", run.Error);
     }
 
+    [Fact]
+    public async Task With_an_API_key_devices_register_with_a_token_for_the_jobs_project()
+    {
+        await using var federation = await FakeFederation.StartAsync();
+        federation.Gateway.OnJson("POST", "/api/v1/federated/enrolments", new { token = "omle_1" });
+        Write("job.yaml", "{ name: shop.phones, model: { start: a }, stop: { rounds: 3 } }"u8.ToArray());
+
+        var run = await RunAsync(federation, "seed: 4", options: ["--api-key", "key"]);
+
+        Assert.Equal((0, ""), (run.Code, run.Error));
+        Assert.Contains("\"project\":\"shop\"", federation.Gateway.Requests.First().Text);
+        Assert.Equal(
+            "Bearer omle_1",
+            federation.Gateway.Requests.First(r => r.Path == "/fl/v1/devices").Headers["Authorization"]
+        );
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     private void Write(string name, byte[] content) =>
@@ -226,7 +243,8 @@ public sealed class SimulateCommandTests : IDisposable
         FakeFederation federation,
         string more,
         int devices = 12,
-        string data = "{ type: files, images: images, classes: classes }"
+        string data = "{ type: files, images: images, classes: classes }",
+        string[]? options = null
     )
     {
         var config = Path.Combine(_folder.FullName, "simulation.yaml");
@@ -240,6 +258,6 @@ public sealed class SimulateCommandTests : IDisposable
             """,
             Token
         );
-        return await CliRun.Of(federation.Gateway, "", false, Token, "fl", "simulate", config);
+        return await CliRun.Of(federation.Gateway, "", false, Token, ["fl", "simulate", config, .. options ?? []]);
     }
 }

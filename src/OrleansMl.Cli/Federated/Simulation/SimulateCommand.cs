@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Simulation;
 
 namespace OrleansMl.Cli.Federated.Simulation;
@@ -27,7 +28,7 @@ internal static class SimulateCommand
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",
-            "The operator's enrolment token for new devices. Default: the OML_ENROLMENT environment variable. No token is needed if the cluster is reached through localhost."
+            "The enrolment token for new devices. Default: the OML_ENROLMENT environment variable, or else a one-hour token that is created with your API key, which needs the Operate permission. A cluster without API keys needs no token on localhost."
         );
         command.Examples(
             "oml train examples/federated-start.yaml --follow && oml fl simulate examples/simulate-fashion.yaml",
@@ -61,12 +62,20 @@ internal static class SimulateCommand
                 spec.Partition.Column,
                 session.Stopping
             );
+        var definition = spec.Job is null
+            ? ""
+            : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), session.Stopping);
+
+        // Get the token first, so that a failure leaves no job running.
+        if (string.IsNullOrEmpty(enrolment) && session.ClientOptions().ApiKey is { Length: > 0 })
+        {
+            var name = spec.Running ?? FederatedDocument.Parse(definition).Name;
+            enrolment = await SimulationEnrolment.CreateAsync(session, spec, name, secret);
+        }
+
         var job = spec.Running is { } running
             ? await session.Client.Federated.GetAsync(running, session.Stopping)
-            : await session.Client.Federated.SubmitAsync(
-                await File.ReadAllTextAsync(Path.Combine(folder, spec.Job!), session.Stopping),
-                session.Stopping
-            );
+            : await session.Client.Federated.SubmitAsync(definition, session.Stopping);
         FlText.Notes(session, job);
         var signature = await FindSignatureAsync(session, job);
         var classes = signature?.ClassLabels ?? [];

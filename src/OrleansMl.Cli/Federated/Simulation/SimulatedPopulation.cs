@@ -38,6 +38,24 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
                     .Take((int)(spec.Devices * spec.Attack.Share)),
             ];
 
+    /// <summary>Creates the store with one device's secret, which is derived from the simulation's secret.</summary>
+    public static async Task<MemoryDeviceStore> CreateStoreAsync(
+        byte[] secret,
+        int device,
+        CancellationToken cancellationToken
+    )
+    {
+        var store = new MemoryDeviceStore();
+        var number = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(number, device);
+        await store.WriteAsync(
+            DeviceSession.SecretEntry,
+            HMACSHA256.HashData(secret, number),
+            cancellationToken
+        );
+        return store;
+    }
+
     /// <summary>Registers all, in order: their numbers in the cluster follow each other.</summary>
     /// <param name="client">Of the cluster.</param>
     /// <param name="job">The one that they work for.</param>
@@ -60,14 +78,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         var devices = new SimulatedDevice[examples.Count];
         for (var i = 0; i < devices.Length; i++)
         {
-            var store = new MemoryDeviceStore();
-            var number = new byte[sizeof(int)];
-            BinaryPrimitives.WriteInt32LittleEndian(number, i);
-            await store.WriteAsync(
-                DeviceSession.SecretEntry,
-                HMACSHA256.HashData(secret, number),
-                cancellationToken
-            );
+            var store = await CreateStoreAsync(secret, i, cancellationToken);
             var session = await client.Federated.OpenDeviceAsync(
                 new DeviceSessionOptions
                 {
