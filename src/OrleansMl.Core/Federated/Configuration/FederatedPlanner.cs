@@ -28,12 +28,14 @@ public static class FederatedPlanner
                         spec.Stop.Rounds
                     );
             if (privacy.Adaptive is { } adaptive)
-                _ = AdaptiveClip.DeltaNoise(
-                    noise,
+            {
+                var countNoise =
                     adaptive.CountNoise > 0
                         ? adaptive.CountNoise
-                        : AdaptiveClip.DefaultCountNoise(spec.Cohort.Size)
-                );
+                        : AdaptiveClip.DefaultCountNoise(spec.Cohort.Size);
+                if (AdaptiveClip.CheckCountNoise(noise, countNoise) is { } problem)
+                    throw new InvalidInputException($"federated job '{spec.Name}', {problem}");
+            }
             return spec with { Privacy = privacy with { Noise = noise } };
         }
         catch (ArgumentException error)

@@ -23,12 +23,19 @@ public static class AdaptiveClip
     /// <exception cref="ArgumentOutOfRangeException">The count alone would cost more than allowed.</exception>
     public static double DeltaNoise(double noise, double countNoise)
     {
-        if (!(countNoise > noise / 2))
-            throw new ArgumentOutOfRangeException(
-                nameof(countNoise),
-                countNoise,
-                $"adaptive clipping needs 'privacy.adaptive.count_noise' to be above {noise / 2}, which is half of 'privacy.noise'. Set a higher 'count_noise', or use more devices per round to raise its default value"
-            );
+        if (CheckCountNoise(noise, countNoise) is { } problem)
+            throw new ArgumentOutOfRangeException(nameof(countNoise), problem);
         return 1 / Math.Sqrt(1 / (noise * noise) - 1 / (4 * countNoise * countNoise));
+    }
+
+    /// <summary>Returns an error message if the count alone would cost more privacy than allowed; otherwise null.</summary>
+    internal static string? CheckCountNoise(double noise, double countNoise)
+    {
+        if (countNoise > noise / 2)
+            return null;
+
+        // Round up, so that every value above the printed one is accepted.
+        var minimum = Math.Ceiling(noise / 2 * 1_000) / 1_000;
+        return $"privacy.adaptive.count_noise: expected more than {minimum} (half of privacy.noise), got {countNoise}. The default is cohort.size / 20. Set a higher count_noise, or raise cohort.size.";
     }
 }

@@ -1,3 +1,5 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Privacy;
 using OrleansMl.Updates.Noise;
 
@@ -29,6 +31,28 @@ public sealed class AdaptiveClipTests
         Assert.InRange(late.Average(), 1.9, 2.1);
         Assert.InRange(late.Min(), 1.5, 2);
         Assert.InRange(late.Max(), 2, 2.6);
+    }
+
+    [Fact]
+    public void Too_little_count_noise_is_rejected_with_the_key_and_its_default()
+    {
+        var spec = FederatedDocument
+            .Parse(
+                """
+                name: phones
+                model: { start: fashion }
+                stop: { rounds: 5 }
+                privacy: { type: central, epsilon: 8, noise: 1.0107, adaptive: { quantile: 0.5 } }
+                """
+            )
+            .Resolve(null, null, "");
+
+        var error = Assert.Throws<InvalidInputException>(() => FederatedPlanner.FindNoise(spec));
+
+        Assert.Equal(
+            "federated job 'phones', privacy.adaptive.count_noise: expected more than 0.506 (half of privacy.noise), got 0.5. The default is cohort.size / 20. Set a higher count_noise, or raise cohort.size.",
+            error.Message
+        );
     }
 
     [Fact]
