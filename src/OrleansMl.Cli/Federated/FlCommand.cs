@@ -70,7 +70,7 @@ internal static class FlCommand
             session => session.Client.Federated.ListAsync(session.Get(limit), session.Stopping),
             ("job", j => j.Name),
             ("phase", j => FlText.Phase(j.Phase)),
-            ("round", j => $"{j.Round}/{j.Rounds}"),
+            ("rounds", j => $"{j.SucceededRounds ?? j.Round}/{j.Rounds}"),
             ("model", j => j.Version?.ToString() ?? j.Model),
             ("submitted", j => TextFormat.Time(j.SubmittedAt)),
             ("error", j => j.Error ?? "")

@@ -98,7 +98,7 @@ internal static class FlFollower
     private static void Draw(ProgressTask task, FederatedJobSnapshot job)
     {
         task.MaxValue = job.Spec.Stop.Rounds;
-        task.Value = job.LastRound?.Round ?? 0;
+        task.Value = job.SucceededRounds ?? job.LastRound?.Round ?? 0;
         task.Description = Markup.Escape(
             job.LastRound is { } round ? FlText.Round(round) : FlText.Phase(job)
         );
@@ -114,8 +114,10 @@ internal static class FlFollower
             return;
         }
         session.Line(
-            $"job {job.Spec.Name} succeeded after {job.LastRound?.Round ?? job.Round} rounds{(job.Error is null ? "" : $", {job.Error}")}: model {(job.LastRound is { Version: not null } last ? FlText.Versions(last) : job.Version)}"
+            $"job {job.Spec.Name} succeeded after {job.SucceededRounds ?? job.LastRound?.Round ?? job.Round} rounds: model {(job.LastRound is { Version: not null } last ? FlText.Versions(last) : job.Version)}"
         );
+        if (job.Error is not null)
+            session.Line($"stop reason: {job.Error}");
         RunText.Evaluations(session, job.LastRound?.Result?.Evaluations ?? []);
     }
 }

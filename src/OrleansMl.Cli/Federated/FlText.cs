@@ -32,17 +32,20 @@ internal static class FlText
     {
         Notes(session, job);
         var spec = job.Spec;
+        var cohort =
+            spec.Cohort.Selection is CohortSelection.Poisson
+                ? $"Poisson sampling at rate {spec.Cohort.Rate}"
+                : $"{spec.Cohort.Size} updates per round";
         session.Line($"job {spec.Name}: {Phase(job)}");
         session.Line(
-            $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Type} with {spec.Cohort.Size} updates per round"
+            $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Type} with {cohort}"
         );
         session.Line(
-            $"submitted {TextFormat.Time(job.SubmittedAt)}, ended {TextFormat.Time(job.EndedAt)}"
+            $"submitted {TextFormat.Time(job.SubmittedAt)}"
+                + (job.EndedAt is null ? "" : $", ended {TextFormat.Time(job.EndedAt)}")
         );
         if (job.Round > 0)
-            session.Line(
-                $"round {job.Round}/{spec.Stop.Rounds} {job.RoundPhase?.ToString().ToLowerInvariant()}: {job.Accepted} of {spec.Cohort.Size} updates, deadline {TextFormat.Time(job.RoundDeadline)}"
-            );
+            session.Line(LatestRound(job));
         if (job.Steps.Count > 0)
             session.Line($"devices: {Steps(job.Steps)}");
         if (Traffic(job.BytesDown, job.BytesUp) is { Length: > 0 } traffic)
@@ -94,6 +97,24 @@ internal static class FlText
             + (scores.Length > 0 ? $", {scores}" : "")
             + (devices.Length > 0 ? $", on devices {devices}" : "")
             + (round.Version is null ? "" : $", {Versions(round)}");
+    }
+
+    private static string LatestRound(FederatedJobSnapshot job)
+    {
+        var (cohort, rounds) = (job.Spec.Cohort, job.Spec.Stop.Rounds);
+        var phase = job.RoundPhase?.ToString().ToLowerInvariant();
+
+        // Failed rounds have a number, but do not count towards stop.rounds.
+        var round =
+            job.SucceededRounds < job.LastRound?.Round
+                ? $"round {job.Round} {phase} ({job.SucceededRounds}/{rounds} succeeded)"
+                : $"round {job.Round}/{rounds} {phase}";
+        var updates =
+            cohort.Selection is CohortSelection.Poisson
+                ? $"{job.Accepted} updates (quorum {cohort.Quorum})"
+                : $"{job.Accepted} of {cohort.Size} updates";
+        return $"{round}: {updates}"
+            + (job.RoundDeadline is null ? "" : $", deadline {TextFormat.Time(job.RoundDeadline)}");
     }
 
     /// <summary>Devices at each step, in order.</summary>

@@ -87,4 +87,8 @@ public sealed record FederatedJobSnapshot
     /// <summary>The number of Poisson cohorts that were below the quorum and were sampled again. The reported ε does not account for them.</summary>
     [Id(19)]
     public int ResampledCohorts { get; init; }
+
+    /// <summary>The number of successful rounds, which is what <c>stop.rounds</c> counts; null if the silo runs an older release.</summary>
+    [Id(20)]
+    public int? SucceededRounds { get; init; }
 }

@@ -17,6 +17,9 @@ public sealed record FederatedJobSummary
     /// <summary>The number of the latest round; 0 if none has opened.</summary>
     public int Round { get; init; }
 
+    /// <summary>The number of successful rounds; null if an older release wrote the summary.</summary>
+    public int? SucceededRounds { get; init; }
+
     /// <summary>The requested number of rounds.</summary>
     public int Rounds { get; init; }
 

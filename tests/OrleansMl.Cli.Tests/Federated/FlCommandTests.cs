@@ -36,6 +36,8 @@ public sealed class FlCommandTests
                             _ => Job(FederatedJobPhase.Succeeded, 9, Round(3, 0.75)) with
                             {
                                 Version = new ModelVersionId("fashion", 4),
+                                SucceededRounds = 2,
+                                Error = "The budget is exhausted.",
                             },
                         }
                     )
@@ -53,9 +55,10 @@ public sealed class FlCommandTests
                 "round 1: 10 updates in 2.5 s, accuracy 0.5, on devices loss 0.25",
                 "round 2 failed: 3 updates of 8",
                 "round 3: 10 updates in 2.5 s, accuracy 0.75, on devices loss 0.25",
-                "job phones succeeded after 3 rounds: model fashion@4",
+                "job phones succeeded after 2 rounds: model fashion@4",
+                "stop reason: The budget is exhausted.",
             ],
-            run.Out.Split('\n').Take(6)
+            run.Out.Split('\n').Take(7)
         );
         Assert.Equal("name: phones", gateway.Requests.First().Text);
         Assert.Equal(
@@ -181,6 +184,32 @@ public sealed class FlCommandTests
         Assert.Contains("privacy: ε 1.25 spent at δ 1E-6\nIt waits for something.\n", run.Out);
         Assert.Matches("traffic: 3[^ ]* MiB down, 1[^ ]* MiB up\n", run.Out);
         Assert.Matches(@"metric +test\s+rows +10,000\s+accuracy +0.8125", run.Out);
+    }
+
+    [Fact]
+    public async Task A_poisson_job_is_shown_with_its_rate_and_its_successful_rounds()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        var job = Job(FederatedJobPhase.Paused, 7, Round(5, 0.5));
+        var cohort = new CohortSpec { Selection = CohortSelection.Poisson, Rate = 0.3 };
+        gateway.OnJson(
+            "GET",
+            $"{Root}/phones",
+            job with
+            {
+                Spec = job.Spec with { Cohort = cohort },
+                Round = 5,
+                RoundPhase = RoundPhase.Done,
+                SucceededRounds = 4,
+                Accepted = 34,
+            }
+        );
+
+        var run = await CliRun.Of(gateway, "fl", "show", "phones");
+
+        Assert.Contains("fedavg with Poisson sampling at rate 0.3\n", run.Out);
+        Assert.Contains("round 5 done (4/20 succeeded): 34 updates (quorum 8)\n", run.Out);
+        Assert.DoesNotContain("ended", run.Out);
     }
 
     [Theory]

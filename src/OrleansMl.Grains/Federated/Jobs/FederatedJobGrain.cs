@@ -323,6 +323,7 @@ internal sealed partial class FederatedJobGrain
             Accepted = accepted,
             RoundDeadline = open ? Deadline(state) : null,
             FailedRounds = state.FailedRounds,
+            SucceededRounds = state.Succeeded,
             LastRound = state.LastRound,
             Base = state.Bases.Count > 0 ? state.Bases[^1] : null,
             Privacy = state.Privacy,

@@ -119,6 +119,7 @@ internal static class FederatedSpecs
                     Model = job.Spec.Model.RegisterAs,
                     Phase = job.Phase,
                     Round = job.Round,
+                    SucceededRounds = job.SucceededRounds,
                     Rounds = job.Spec.Stop.Rounds,
                     Version = job.Version,
                     Error = job.Error is { Length: > MaxRowError } error
