@@ -27,7 +27,7 @@ internal static class SimulationEnrolment
         }
         catch (OrleansMlException error) when (error.Status is HttpStatusCode.Forbidden)
         {
-            await RequireRegistrationAsync(session, spec, secret);
+            await RequireRegistrationAsync(session, spec, secret, error);
             return null;
         }
     }
@@ -53,7 +53,8 @@ internal static class SimulationEnrolment
     private static async Task RequireRegistrationAsync(
         CliSession session,
         SimulationSpec spec,
-        byte[] secret
+        byte[] secret,
+        OrleansMlException denial
     )
     {
         var store = await SimulatedPopulation.CreateStoreAsync(secret, 0, session.Stopping);
@@ -67,8 +68,8 @@ internal static class SimulationEnrolment
         catch (OrleansMlException error) when (error.Status is HttpStatusCode.Unauthorized)
         {
             throw new OrleansMlException(
-                HttpStatusCode.Forbidden,
-                OrleansMlErrorCodes.Forbidden,
+                denial.Status,
+                denial.Code,
                 "The simulated devices need an enrolment token, but your API key lacks the Operate permission to create one. Ask an operator for a token, and pass it with --enrolment.",
                 innerException: error
             );
