@@ -76,7 +76,12 @@ public sealed class JobResumeTests
         await world.SubmitAsync(
             spec with
             {
-                Cohort = spec.Cohort with { Selection = CohortSelection.Poisson, Rate = 1e-6 },
+                Cohort = spec.Cohort with
+                {
+                    Selection = CohortSelection.Poisson,
+                    Rate = 1e-6,
+                    Overprovision = 1,
+                },
             }
         );
 
