@@ -202,6 +202,21 @@ def test_a_deployed_model_is_evaluated_and_promoted_like_a_trained_one(client, n
     assert client.get_model(name).id == version.id
 
 
+def test_a_deployed_model_is_not_promoted_on_its_own_training_data_by_default(client, name):
+    rows = FRAME[["monthly fee"]].fillna(0)
+    dataset = client.import_dataset(name, rows.assign(churned=CHURNED))
+    model = LogisticRegression().fit(rows, CHURNED)
+    client.deploy(model, name, rows, target="churned", alias="champion")
+    version = client.deploy(model, name, rows, target="churned", dataset=dataset, alias="next")
+
+    with pytest.raises(orleansml.InvalidInputError, match="may be training rows.*hold-out dataset"):
+        client.promote(version)
+    with pytest.warns(orleansml.DataWarning, match="may be training rows"):
+        evaluation = client.evaluate(version)
+
+    assert len(evaluation.result["warnings"]) == 1
+
+
 def test_a_model_that_the_cluster_would_score_differently_is_not_registered(client, name):
     rows = FRAME[["monthly fee"]]
     model = Ridge().fit(rows, SCORE)

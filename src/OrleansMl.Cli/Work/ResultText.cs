@@ -92,6 +92,8 @@ internal static class ResultText
             session.Line($"{comparison.Against}: {othersImputed}");
         if (comparison.LabelNote is { } labels)
             session.Line(labels);
+        foreach (var warning in comparison.Warnings ?? [])
+            session.Line($"warning: {warning}");
         if (comparison.Unanswered > 0)
             session.Line(
                 $"{TextFormat.Count(comparison.Unanswered)} rows were excluded because only {comparison.Against} could score them"

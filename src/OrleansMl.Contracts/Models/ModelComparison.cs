@@ -36,6 +36,10 @@ public sealed record ModelComparison
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasFunctionLabels { get; init; }
 
+    /// <summary>Reasons why the scores may mislead, such as rows that a version may have been trained on; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+
     /// <summary>The scores of each output: first on all rows, then on each slice.</summary>
     public required IReadOnlyList<SliceScore> Slices { get; init; }
 }

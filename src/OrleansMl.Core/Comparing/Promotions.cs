@@ -30,6 +30,8 @@ public static class Promotions
         var basis = comparison.HasFunctionLabels
             ? " on labels from labeling functions, not from people"
             : "";
+        if (comparison.Warnings is { Count: > 0 })
+            basis += " (see the comparison's warnings)";
         return failed.Count == 0
             ? (true, $"it beats {other}{basis}: {Describe(comparison.Slices)}")
             : (false, $"{comparison.Model} does not beat {other}{basis}: {Describe(failed)}");

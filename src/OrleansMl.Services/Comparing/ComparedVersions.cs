@@ -55,6 +55,7 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
 
         var (models, named) = await LoadAsync(found, cancellationToken);
         var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
+        UnseenRows.RequireHoldOut(models, rows, document);
         found[^1] = LineageNodeIds.Of(rows.Id);
         comparer.PrepareSlices(document, rows)?.Dispose();
         found.InsertRange(

@@ -46,12 +46,9 @@ public sealed class ModelComparer(
         ArgumentNullException.ThrowIfNull(report);
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(model);
-        var sides = await SidesAsync(
-            other is null || other.Id == model.Id ? [model] : [model, other],
-            dataset,
-            featureSources,
-            cancellationToken
-        );
+        ModelVersionSnapshot[] models =
+            other is null || other.Id == model.Id ? [model] : [model, other];
+        var sides = await SidesAsync(models, dataset, featureSources, cancellationToken);
         using var first = sides[0];
         using var second = sides.ElementAtOrDefault(1);
         var single = SliceColumns(dataset);
@@ -126,6 +123,10 @@ public sealed class ModelComparer(
             RequireFit(model.Id, whole.Metrics, whole.Rows);
             RequireFit(sides[^1].Model, whole.Against, whole.Rows);
         }
+        var warnings = models
+            .Select(version => UnseenRows.Warn(version, dataset))
+            .OfType<string>()
+            .ToList();
         // Where the version has no answers, that is what is to be told.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(
@@ -141,6 +142,7 @@ public sealed class ModelComparer(
                 AgainstImputed = second?.Imputed,
                 Dataset = dataset.Id,
                 Unanswered = unanswered,
+                Warnings = warnings.Count > 0 ? warnings : null,
                 Slices = scores,
                 HasFunctionLabels = weakLabels.Any(labels =>
                     document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows

@@ -47,4 +47,32 @@ internal static class UnseenRows
         }
         return rows;
     }
+
+    /// <summary>Rejects a promotion that would by default compare an imported version with another on its own training data.</summary>
+    /// <exception cref="InvalidInputException">The promotion must name a dataset.</exception>
+    public static void RequireHoldOut(
+        IReadOnlyList<ModelVersionSnapshot> models,
+        DatasetManifest rows,
+        EvaluateDocument document
+    )
+    {
+        // A split that came with the data is probably the one that training used.
+        if (
+            document is PromoteDocument { Dataset: null }
+            && rows.Splits.Kind is not SplitKind.Given
+            && models is [var model, var other]
+            && model.Id != other.Id
+            && Warn(model, rows) is { } warning
+        )
+            throw new InvalidInputException(
+                $"dataset: {warning} If the model was not fitted on the split '{document.Split}', set 'dataset' to {rows.Id}."
+            );
+    }
+
+    /// <summary>Returns a warning if a version was imported with these rows as its training data; otherwise null.</summary>
+    public static string? Warn(ModelVersionSnapshot model, DatasetManifest rows) =>
+        model.Lineage is { Run: null, Config: null, Dataset: { } trained }
+        && trained.Name == rows.Id.Name
+            ? $"{model.Id} was trained outside the cluster on {trained}, so the evaluated rows of {rows.Id} may be training rows, on which an overfitted model scores too well. Use a separate hold-out dataset: set 'dataset' to its name and 'split' to 'all'."
+            : null;
 }

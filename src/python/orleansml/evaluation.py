@@ -53,7 +53,7 @@ class Evaluation(Task):
             texts.append(f"{missing:,} row(s) have missing features.")
         if comparison.get("unanswered"):
             texts.append(f"{comparison['unanswered']:,} row(s) are excluded: {comparison['model']} cannot score them.")
-        return texts
+        return [*texts, *(comparison.get("warnings") or [])]
 
     def _title(self) -> str:
         comparison = self._comparison

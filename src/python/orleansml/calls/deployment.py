@@ -36,7 +36,8 @@ class DeploymentCalls(ModelCalls):
 
         `target` names the output after the ground-truth column, for evaluation and monitoring. `classes` names the
         classes in index order, and makes a PyTorch module a classifier. `dataset` is the training data, the reference
-        for drift detection and explanations. `alias`, such as "champion", is pointed at the new version.
+        for drift detection and explanations; `evaluate` and `promote` need a separate hold-out dataset.
+        `alias`, such as "champion", is pointed at the new version.
         """
         if not 0 <= tolerance < 1:
             raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
@@ -62,7 +63,9 @@ class DeploymentCalls(ModelCalls):
         elif (champion := self.get_aliases(name).get("champion", version.version)) != version.version:
             warn(
                 f"{version.id} is registered, but requests without a version still go to the champion, "
-                f"{name}@{champion}. To switch, call promote({version.id!r}) or set_alias({version.id!r}).",
+                f"{name}@{champion}. To compare them on rows that neither was trained on, store those with "
+                f"import_dataset and call promote({version.id!r}, dataset=HOLDOUT, split='all'). "
+                f"To switch without a comparison, call set_alias({version.id!r}).",
                 DeploymentWarning,
             )
         return version

@@ -83,6 +83,7 @@ class ModelCalls(TaskCalls):
 
         `condition` is the key `if` of a promotion document, and `when` lists rules such as "roc_auc >= 0.7".
         Its other keys, such as `alias`, `dataset`, `slices` and `canary`, can be passed as keyword arguments.
+        For a version from `deploy`, pass a hold-out dataset: `dataset="churn-holdout", split="all"`.
         """
         document = given(model=_versioned(model), when=listed(when), **{"if": condition}) | keys
         if "dataset" in document:
