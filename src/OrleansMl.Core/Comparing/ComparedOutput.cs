@@ -119,12 +119,20 @@ internal sealed record ComparedOutput(
         new(QualityCounters.Of(answer, truth, null)!)
         {
             Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, truth, null),
+            UnknownLabel = IsUnknown(truth, answer) ? truth : null,
             Outcome = ClassOutcome.Of(
                 answer,
                 truth,
                 PositiveClass is null ? null : ClassSpelling.Match(answer, PositiveClass)
             ),
         };
+
+    /// <summary>Checks whether a label is none of the model's classes; false if the classes are not known.</summary>
+    private bool IsUnknown(string label, PredictedValue answer) =>
+        answer.Probabilities is { Count: < PredictedValue.MaxClasses } probabilities
+            ? !probabilities.ContainsKey(label)
+            : Signature.ClassLabels.Contains(answer.Label!)
+                && !Signature.ClassLabels.Contains(label);
 
     private ComparedOutput WithBaseline(OutputSummary? trained)
     {
@@ -183,6 +191,11 @@ internal sealed record ComparedOutput(
             && label == CategoryText.Of(Truth, value)
         )
             return predicted;
-        return ClassSpelling.Match(answer, Signature.LabelOf(label));
+
+        var renamed = Signature.LabelOf(label);
+        return ClassSpelling.Match(
+            answer,
+            ClassSpelling.Find(Signature.ClassLabels, renamed) ?? renamed
+        );
     }
 }

@@ -14,6 +14,9 @@ internal readonly record struct ScoredPrediction(QualityCounters Tally, double? 
     /// <summary>The probabilities of a classifier; otherwise null.</summary>
     public ClassOutcome? Outcome { get; init; }
 
+    /// <summary>The true label if it matches no class of the model; otherwise null.</summary>
+    public string? UnknownLabel { get; init; }
+
     /// <summary>The row's group and time; null when the dataset has neither column.</summary>
     public RowKey? Key { get; init; }
 

@@ -14,6 +14,8 @@ internal sealed record ComparedSide(
     IReadOnlyList<ComparedOutput> Outputs
 ) : IDisposable
 {
+    private readonly Dictionary<string, UnknownLabels> _unknownByOutput = [];
+
     /// <summary>How the rows so far got the version's features; null: it uses no feature view.</summary>
     public FeatureJoinSummary? Features { get; private set; }
 
@@ -29,6 +31,22 @@ internal sealed record ComparedSide(
         if (cells.Count > 0)
             Imputed = Imputations.Add(Imputed ?? [], cells);
     }
+
+    /// <summary>Counts a true label that matches no class of an output.</summary>
+    public void CountUnknown(ComparedOutput output, string label)
+    {
+        if (!_unknownByOutput.TryGetValue(output.Name, out var labels))
+            _unknownByOutput[output.Name] = labels = new UnknownLabels();
+        labels.Add(label);
+    }
+
+    /// <summary>Returns a warning for each output with labels that match no class.</summary>
+    public IEnumerable<string> DescribeUnknownLabels() =>
+        Outputs
+            .Select(output =>
+                _unknownByOutput.GetValueOrDefault(output.Name)?.Describe(Model, output.Truth.Name)
+            )
+            .OfType<string>();
 
     /// <summary>Joins a batch with the version's features, and counts the rows that are compared.</summary>
     public async Task<InputBatch> JoinAsync(

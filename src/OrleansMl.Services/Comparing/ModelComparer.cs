@@ -120,12 +120,13 @@ public sealed class ModelComparer(
             .ToList();
         foreach (var whole in scores.DistinctBy(score => score.Output))
         {
-            RequireFit(model.Id, whole.Metrics, whole.Rows);
-            RequireFit(sides[^1].Model, whole.Against, whole.Rows);
+            RequireFit(sides[0], whole.Metrics, whole.Rows);
+            RequireFit(sides[^1], whole.Against, whole.Rows);
         }
         var warnings = models
             .Select(version => UnseenRows.Warn(version, dataset))
             .OfType<string>()
+            .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
             .ToList();
         // Where the version has no answers, that is what is to be told.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
@@ -190,7 +191,7 @@ public sealed class ModelComparer(
 
     /// <summary>A version that is never right speaks another language than the data: anything would beat it.</summary>
     private static void RequireFit(
-        ModelVersionId model,
+        ComparedSide side,
         IReadOnlyDictionary<string, double> metrics,
         long rows
     )
@@ -201,7 +202,7 @@ public sealed class ModelComparer(
             && accuracy == 0
         )
             throw new InvalidInputException(
-                $"{model} misclassified all {rows} rows. Check that the model's class labels match those in the data. You can set the model's labels with 'oml model import --labels'."
+                $"{side.Model} misclassified all {rows} rows. {side.DescribeUnknownLabels().FirstOrDefault("Check that the model's class labels match those in the data.")} You can set the model's labels with 'oml model import --labels'."
             );
     }
 
@@ -265,8 +266,12 @@ public sealed class ModelComparer(
             var judged = new Dictionary<int, ScoredPrediction>();
             foreach (var (value, row) in output.Read(answered.Outputs).Zip(answered.Rows))
             {
-                if (output.Judge(value, columns[output.Truth.Name], row) is { } answer)
-                    judged[row] = answer;
+                if (output.Judge(value, columns[output.Truth.Name], row) is not { } answer)
+                    continue;
+
+                judged[row] = answer;
+                if (answer.UnknownLabel is { } label)
+                    side.CountUnknown(output, label);
             }
             return judged;
         }

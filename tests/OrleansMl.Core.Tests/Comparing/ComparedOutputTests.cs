@@ -50,6 +50,29 @@ public sealed class ComparedOutputTests
         Assert.Null(output.Judge(Predict("late", "early"), truths, 1));
     }
 
+    [Fact]
+    public void Labels_that_match_no_class_are_named_with_their_row_counts()
+    {
+        var output = Output(ColumnKind.Text, ["Left", "Stayed"]);
+        var truths = new ColumnBatch { Texts = ["left", "Gone", "Gone", "STAYED", "Moved"] };
+        var unknown = new UnknownLabels();
+
+        for (var row = 0; row < 5; row++)
+        {
+            var label = output.Judge(Predict("Left", "Stayed"), truths, row)!.Value.UnknownLabel;
+            var labelOnly = output.Judge(new PredictedValue { Label = "Left" }, truths, row)!.Value;
+            Assert.Equal(label, labelOnly.UnknownLabel);
+            if (label is not null)
+                unknown.Add(label);
+        }
+
+        Assert.Contains(
+            "no class of m@1: 'Gone' (2 rows), 'Moved' (1 row).",
+            unknown.Describe(new ModelVersionId("m", 1), "y"),
+            StringComparison.Ordinal
+        );
+    }
+
     private static ComparedOutput Output(ColumnKind kind, string[] classes) =>
         new(
             "y",

@@ -17,24 +17,46 @@ internal static class ClassSpelling
                 (bool.TryParse(predicted, out _) || bool.TryParse(label, out _))
                 && BooleanText.Read(predicted) is not null
                 && BooleanText.Read(predicted) == BooleanText.Read(label);
-            return isSame || WithoutZeroFraction(label) == predicted ? predicted : label;
+            return isSame || WithoutZeroFraction(label) == predicted || IsSameWord(predicted, label)
+                ? predicted
+                : label;
         }
 
         if (probabilities.ContainsKey(label))
             return label;
-        if (probabilities.Count == 2 && BooleanText.Read(label) is { } value)
-        {
-            var (first, second) = (probabilities.Keys.First(), probabilities.Keys.Last());
-            if (
-                BooleanText.Read(first) is { } isFirstTrue
-                && BooleanText.Read(second) == !isFirstTrue
-            )
-                return value == isFirstTrue ? first : second;
-        }
+        var isComplete = probabilities.Count < PredictedValue.MaxClasses;
+        return Find([.. probabilities.Keys], label, isComplete) ?? label;
+    }
+
+    /// <summary>Returns the class that a label means, or null if there is none. Letter case is ignored if only one class matches.</summary>
+    /// <param name="classes">The model's classes.</param>
+    /// <param name="label">The true label.</param>
+    /// <param name="isComplete">Whether the model has no other classes.</param>
+    public static string? Find(IReadOnlyList<string> classes, string label, bool isComplete = true)
+    {
+        if (classes.Contains(label))
+            return label;
+        if (
+            classes is [var first, var second]
+            && BooleanText.Read(label) is { } value
+            && BooleanText.Read(first) is { } isFirstTrue
+            && BooleanText.Read(second) == !isFirstTrue
+        )
+            return value == isFirstTrue ? first : second;
 
         var integer = WithoutZeroFraction(label);
-        return probabilities.ContainsKey(integer) ? integer : label;
+        if (classes.Contains(integer))
+            return integer;
+
+        var matches = classes
+            .Where(name => name.Equals(label, StringComparison.OrdinalIgnoreCase))
+            .ToList();
+        return matches is [var only] && (isComplete || IsSameWord(only, label)) ? only : null;
     }
+
+    // Where some classes are unknown, 'a' and 'A' may be two of them.
+    private static bool IsSameWord(string name, string label) =>
+        label.Length > 1 && name.Equals(label, StringComparison.OrdinalIgnoreCase);
 
     // pandas turns 1 into 1.0 in a column with missing values.
     private static string WithoutZeroFraction(string label) =>

@@ -1,0 +1,41 @@
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Comparing;
+
+/// <summary>Counts the true labels that match no class of a model. Not thread-safe.</summary>
+internal sealed class UnknownLabels
+{
+    private const int MaxCounted = 1_000;
+    private const int MaxNamed = 5;
+    private const int MaxLength = 60;
+
+    private readonly Dictionary<string, long> _rows = [];
+    private long _total;
+
+    /// <summary>Counts a row with such a label.</summary>
+    public void Add(string label)
+    {
+        _total++;
+        if (_rows.TryGetValue(label, out var rows) || _rows.Count < MaxCounted)
+            _rows[label] = rows + 1;
+    }
+
+    /// <summary>Returns a warning that names the most frequent labels; null if there are none.</summary>
+    public string? Describe(ModelVersionId model, string column)
+    {
+        if (_total == 0)
+            return null;
+
+        var named = _rows.OrderByDescending(label => label.Value).Take(MaxNamed).ToList();
+        var parts = named.ConvertAll(label => $"'{Shorten(label.Key)}' ({Rows(label.Value)})");
+        var rest = _total - named.Sum(label => label.Value);
+        if (rest > 0)
+            parts.Add($"others ({Rows(rest)})");
+        return $"Column '{column}' has labels that match no class of {model}: {string.Join(", ", parts)}. These rows count as misclassified and inflate the log loss, and ROC AUC, PR AUC, precision, recall and F1 are omitted. Check the spelling of the labels.";
+    }
+
+    private static string Rows(long count) => count == 1 ? "1 row" : $"{count:N0} rows";
+
+    private static string Shorten(string label) =>
+        label.Length > MaxLength ? $"{label[..MaxLength]}…" : label;
+}
