@@ -82,6 +82,13 @@ internal static class ResultText
                         : $"{s.Gain:G3} ± {s.Noise:G3}{(s.IsBetter ? ": better" : s.IsWorse ? ": worse" : "")}"
             )
         );
+        foreach (var whole in comparison.Slices.DistinctBy(slice => slice.Output))
+        {
+            if (whole.PositiveClass is { } positive)
+                session.Line(
+                    $"positive class{(whole.Output is null ? "" : $" of {whole.Output}")}: '{positive}' (for precision, recall, F1 and PR AUC)"
+                );
+        }
         if (comparison.Features is { } features)
             session.Line($"{comparison.Model}: {features}");
         if (comparison.AgainstFeatures is { } others)

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Models;
 
@@ -17,6 +18,10 @@ public sealed record SliceScore
     /// <summary>The model's metrics.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
+
+    /// <summary>The class that precision, recall, F1 and PR AUC refer to; null unless they were computed for two classes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PositiveClass { get; init; }
 
     /// <summary>The other model's metrics.</summary>
     public IReadOnlyDictionary<string, double> Against { get; init; } =

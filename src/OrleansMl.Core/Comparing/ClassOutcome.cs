@@ -9,6 +9,9 @@ namespace OrleansMl.Core.Comparing;
 /// <param name="Positive">The positive class of two.</param>
 internal sealed record ClassOutcome(float[] Probabilities, int Predicted, int Target, int Positive)
 {
+    /// <summary>The label of <see cref="Positive"/>; null if there are more than two classes.</summary>
+    public string? PositiveLabel { get; init; }
+
     /// <summary>Indexes a prediction. Returns null unless it has the probability of every class, the true one included.</summary>
     /// <param name="prediction">What was served.</param>
     /// <param name="truth">The true label.</param>
@@ -23,13 +26,17 @@ internal sealed record ClassOutcome(float[] Probabilities, int Predicted, int Ta
 
         var labels = probabilities.Keys.Order(StringComparer.Ordinal).ToList();
         var (predicted, target) = (labels.IndexOf(prediction.Label!), labels.IndexOf(truth));
+        var positiveIndex = labels[0] == positive ? 0 : 1;
         return predicted < 0 || target < 0
             ? null
             : new ClassOutcome(
                 [.. labels.Select(label => (float)probabilities[label])],
                 predicted,
                 target,
-                labels[0] == positive ? 0 : 1
-            );
+                positiveIndex
+            )
+            {
+                PositiveLabel = labels.Count == 2 ? labels[positiveIndex] : null,
+            };
     }
 }

@@ -28,6 +28,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
             Slice = name,
             Rows = _model.Rows,
             Metrics = _model.Metrics(),
+            PositiveClass = _model.PositiveClass,
             Against = _other.Metrics(),
             Baseline = _model.BaselineMetrics(),
             Gain = _gains.Mean,

@@ -18,9 +18,13 @@ internal sealed class VersionMetricsAccumulator(long maxScores)
     private QualityCounters _sums = QualityCounters.Empty;
     private QualityCounters _baseline = QualityCounters.Empty;
     private CategoryMetrics? _classes;
+    private string? _positiveClass;
 
     /// <summary>The number of rows.</summary>
     public long Rows => _sums.Count;
+
+    /// <summary>The positive class of two; null if no metric refers to one.</summary>
+    public string? PositiveClass => Classes is null ? null : _positiveClass;
 
     /// <summary>The class metrics, unless they lack a row.</summary>
     private CategoryMetrics? Classes => _classes?.Confusion.Total == Rows ? _classes : null;
@@ -32,6 +36,7 @@ internal sealed class VersionMetricsAccumulator(long maxScores)
         if (answer.Outcome is not { } outcome)
             return;
 
+        _positiveClass ??= outcome.PositiveLabel;
         _classes ??= new CategoryMetrics(outcome.Probabilities.Length, maxScores)
         {
             Positive = outcome.Positive,

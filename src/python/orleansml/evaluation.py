@@ -66,7 +66,13 @@ class Evaluation(Task):
         return [self.metrics, slices] if len(slices) > 1 or "verdict" in slices else [self.metrics]
 
     def _remarks(self) -> list[str]:
-        return [*self._failure(), *self._data_warnings()]
+        positives = [
+            f"Precision, recall, F1 and PR AUC{' of ' + score['output'] if score.get('output') else ''} "
+            f"refer to the positive class {score['positiveClass']!r}."
+            for score in self._comparison.get("slices", [])
+            if score["slice"] == "all" and score.get("positiveClass")
+        ]
+        return [*self._failure(), *positives, *self._data_warnings()]
 
 
 class Promotion(Evaluation):
@@ -98,6 +104,7 @@ class Promotion(Evaluation):
 
 def _slice_row(score: Json) -> Json:
     row = {"output": score.get("output"), "slice": score["slice"], "rows": score["rows"]}
+    row["positive_class"] = score.get("positiveClass")
     row |= {_metric_name(metric): value for metric, value in score["metrics"].items()}
     if score.get("noise") is None:
         return row

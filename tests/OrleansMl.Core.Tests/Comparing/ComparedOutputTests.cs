@@ -73,6 +73,21 @@ public sealed class ComparedOutputTests
         );
     }
 
+    [Theory]
+    [InlineData(null, "Stayed")]
+    [InlineData("Left", "Left")]
+    public void The_scores_name_the_positive_class(string? trained, string expected)
+    {
+        var output = Output(ColumnKind.Text, ["Left", "Stayed"]) with { PositiveClass = trained };
+        var truths = new ColumnBatch { Texts = ["Left", "Stayed"] };
+        var slice = new SliceComparisonAccumulator("all");
+
+        for (var row = 0; row < 2; row++)
+            slice.Add(output.Judge(Predict("Left", "Stayed"), truths, row)!.Value, null);
+
+        Assert.Equal(expected, slice.ToScore().PositiveClass);
+    }
+
     private static ComparedOutput Output(ColumnKind kind, string[] classes) =>
         new(
             "y",
