@@ -216,6 +216,16 @@ public sealed class PromotionRule
                 Findings.Add($"{name.Text} of {who} is {Figure(value)}, not a finite number");
                 return (null, "");
             }
+            if (evaluations.Count == 0)
+            {
+                var instead =
+                    $"{(metric.OfChampion ? "champion." : "")}performance.{metric.Metric}";
+                Findings.Add(
+                    $"{who} has no metric {name.Text}, because this name means a metric from training in the cluster and the version has none (it was imported, for example). Create a report on hold-out rows with 'oml model report MODEL@VERSION --data FILE', then write {instead} in the rule"
+                );
+                return (null, "");
+            }
+
             var known = evaluations
                 .SelectMany(e => e.Metrics.Keys.Select(metric => $"{e.Split}.{metric}"))
                 .Take(20)

@@ -101,6 +101,14 @@ public sealed class PromotionRuleTests
         Assert.Contains(reason, verdict.Reason, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_rule_on_a_version_without_training_metrics_points_to_the_report() =>
+        Assert.Contains(
+            "write performance.roc_auc in the rule",
+            PromotionRule.Parse("roc_auc >= 0.6").Evaluate([], null).Reason,
+            StringComparison.Ordinal
+        );
+
     [Theory]
     [InlineData("", 1, "expected a metric or a number, got the end of the rule")]
     [InlineData("accuracy", 9, "expected a comparison")]
