@@ -211,6 +211,8 @@ def test_a_deployed_model_is_not_promoted_on_its_own_training_data_by_default(cl
 
     with pytest.raises(orleansml.InvalidInputError, match="may be training rows.*hold-out dataset"):
         client.promote(version)
+    with pytest.raises(orleansml.InvalidInputError, match="data: .*import_dataset"):
+        client.promote(version, data=rows)
     with pytest.warns(orleansml.DataWarning, match="may be training rows"):
         evaluation = client.evaluate(version)
 

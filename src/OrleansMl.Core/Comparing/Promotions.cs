@@ -65,6 +65,8 @@ public static class Promotions
             .Select(metric =>
                 $"{metric} {slice.Metrics.GetValueOrDefault(metric):0.###} vs. {slice.Against.GetValueOrDefault(metric):0.###}"
             );
-        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, loss reduced by {slice.Gain:G3} ± {slice.Noise:G3}";
+        var change =
+            slice.Gain < 0 ? $"increased by {-slice.Gain:G3}" : $"reduced by {slice.Gain:G3}";
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, loss {change} ± {slice.Noise:G3}";
     }
 }

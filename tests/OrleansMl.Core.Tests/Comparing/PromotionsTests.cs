@@ -179,6 +179,14 @@ public sealed class PromotionsTests
     }
 
     [Fact]
+    public void A_higher_loss_is_reported_as_an_increase() =>
+        Assert.Contains(
+            "loss increased by 2 ± 1",
+            Promotions.Decide(Of(Score("all", -2, 1)), PromotionRequirement.Better).Reason,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
     public void The_reference_in_the_documentation_is_what_is_read() =>
         RepositoryFiles.AssertKeys("promote.md", typeof(PromoteDocument));
 

@@ -85,6 +85,13 @@ class ModelCalls(TaskCalls):
         Its other keys, such as `alias`, `dataset`, `slices` and `canary`, can be passed as keyword arguments.
         For a version from `deploy`, pass a hold-out dataset: `dataset="churn-holdout", split="all"`.
         """
+        for key, value in keys.items():
+            if key == "data" or isinstance(value, pd.DataFrame):
+                raise InvalidInputError(
+                    f"{key}: promote compares versions on a stored dataset. Store the rows with "
+                    "import_dataset('holdout', rows), then pass dataset='holdout', split='all'."
+                )
+
         document = given(model=_versioned(model), when=listed(when), **{"if": condition}) | keys
         if "dataset" in document:
             document["dataset"] = dataset_id(document["dataset"])
