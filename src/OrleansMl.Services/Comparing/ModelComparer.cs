@@ -23,6 +23,8 @@ public sealed class ModelComparer(
     private const int BatchRows = 1_024;
     private const int TellingRows = 30;
 
+    private readonly ScoringCalls _calls = calls.WithoutMonitoring();
+
     /// <summary>Compares.</summary>
     /// <param name="model">The version.</param>
     /// <param name="other">The one before; null: none.</param>
@@ -256,7 +258,7 @@ public sealed class ModelComparer(
         CancellationToken cancellationToken
     )
     {
-        var answered = await calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken);
+        var answered = await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken);
         side.HasScored |= answered.Rows.Length > 0;
         side.CountImputed(answered.Imputed);
         return [.. side.Outputs.Select(Judge)];

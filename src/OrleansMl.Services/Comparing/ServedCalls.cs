@@ -18,6 +18,8 @@ public sealed class ServedCalls(
     private const int Calls = 300;
     private const int FirstCalls = 30;
 
+    private readonly ScoringCalls _calls = calls.WithoutMonitoring();
+
     /// <summary>Milliseconds that 99 of 100 calls of one row stay below.</summary>
     /// <exception cref="InvalidInputException">The version has no rows of its own to be called with.</exception>
     public async Task<double> MeasureAsync(
@@ -39,7 +41,7 @@ public sealed class ServedCalls(
         for (var i = -FirstCalls; i < Calls; i++)
         {
             var began = time.GetTimestamp();
-            await calls.CallAsync(model, row, cancellationToken);
+            await _calls.CallAsync(model, row, cancellationToken);
             if (i >= 0)
                 taken.Add(time.GetElapsedTime(began).TotalMilliseconds);
         }

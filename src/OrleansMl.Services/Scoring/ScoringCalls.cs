@@ -20,6 +20,11 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
     // All pauses together are much shorter, so a version that is unavailable for longer is not retried.
     private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(1);
 
+    private bool IsUnmonitored { get; init; }
+
+    /// <summary>Returns an instance whose calls are not live traffic, so monitoring and the payload log skip them.</summary>
+    public ScoringCalls WithoutMonitoring() => new(models, time) { IsUnmonitored = true };
+
     /// <summary>Work that blocks or loops over tensors, on a thread of its own.</summary>
     public static Task<T> OffPoolAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(
@@ -76,6 +81,7 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                     {
                         IsJoined = isJoined,
                         Imputed = imputed,
+                        IsUnmonitored = IsUnmonitored,
                     },
                     new InferenceRequest
                     {

@@ -2,10 +2,12 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
+using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Grains.Tests.Watching;
@@ -20,6 +22,16 @@ public sealed class ModelWatchGrainTests
         await using var watched = await WatchedCluster.StartAsync(WatchedCluster.Policy, silos: 2);
         await watched.CallAsync(Digits, silo: 0);
         await watched.CallAsync([.. Digits, .. Digits], silo: 1);
+        // The calls of an evaluation are not counted.
+        await watched
+            .Services(0)
+            .GetRequiredService<ScoringCalls>()
+            .WithoutMonitoring()
+            .CallAsync(
+                new ModelVersionId("churn", 1),
+                TestModels.Request(1, 2).Inputs,
+                GrainCluster.Cancel
+            );
         for (var i = 0; i < 3; i++)
         {
             // A report that is repeated changes nothing.

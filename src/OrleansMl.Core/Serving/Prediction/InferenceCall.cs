@@ -20,6 +20,6 @@ public readonly record struct InferenceCall(
     /// <summary>The cells that were missing before a value was imputed, by their row in the request; null if there are none.</summary>
     public IReadOnlyList<CellNote>? Imputed { get; init; }
 
-    /// <summary>Whether a person is only trying the model, so that monitoring and the payload log must not count the call.</summary>
+    /// <summary>Whether the call only tries or evaluates the model, so that monitoring and the payload log must not count the call.</summary>
     public bool IsUnmonitored { get; init; }
 }
