@@ -21,7 +21,13 @@ internal sealed class EvaluationAccumulator(
     private static readonly string[] Truths = ["false", "true"];
 
     private readonly GroundTruthValues _truths = new(
-        output.Output,
+        // Labels are compared as strings, even if the classes are integers or unknown.
+        output.Type is FeatureType.Category
+            ? output.Output with
+            {
+                Datatype = "BYTES",
+            }
+            : output.Output,
         output.Type is FeatureType.Category ? output.Labels : []
     );
     private readonly BinaryMetrics _binary = new();

@@ -62,12 +62,15 @@ internal sealed class EvaluationReport
     {
         var signature = TrainedColumns.SignatureOf(version);
         var output = ScoredOutput.Of(signature, target);
+        var trained = TrainedOutputs.Find(version, output.Output.Name);
+        if (output.Labels.Count == 0 && trained is not null)
+            output = output with { Labels = trained.Classes };
         // The version is pinned: an alias that moves meanwhile must not mix two models' answers.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();
         var tally = new EvaluationAccumulator(
             output,
-            TrainedOutputs.Find(version, output.Output.Name),
+            trained,
             new ExampleKeys(version.Evaluations.ElementAtOrDefault(0))
         );
         await foreach (

@@ -52,10 +52,16 @@ internal sealed record ScoredOutput(
             ?? signature.Outputs[0];
         var binary = Find($"{output.Name}_probability");
         var category = Find($"{output.Name}_probabilities");
+        // A signature lists the classes of its first category output only.
+        var firstCategory = signature.Outputs.FirstOrDefault(o =>
+            Find($"{o.Name}_probabilities") is not null
+        );
+        IReadOnlyList<string> labels =
+            firstCategory is null || firstCategory.Name == output.Name ? signature.ClassLabels : [];
         var isNumber =
             binary is null
             && category is null
-            && signature.ClassLabels.Count == 0
+            && labels.Count == 0
             && output.Datatype.StartsWith("FP", StringComparison.Ordinal);
         if (isNumber && output is { Dimensions: not null, Shape: [_, > 1 and var width] })
             throw new InvalidInputException(
@@ -73,9 +79,7 @@ internal sealed record ScoredOutput(
                 : binary is not null ? FeatureType.Binary
                 : FeatureType.Category,
             (binary ?? category)?.Name,
-            category is null || category.Shape[^1] == signature.ClassLabels.Count
-                ? signature.ClassLabels
-                : [],
+            category is null || category.Shape[^1] == labels.Count ? labels : [],
             answers == 1
         );
 

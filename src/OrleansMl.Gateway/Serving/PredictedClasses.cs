@@ -66,7 +66,7 @@ internal sealed class PredictedClasses
                 return new(
                     output,
                     Label(response, output.Name, ProbabilitySuffix),
-                    signature.ClassLabels.Count == 2 ? signature.ClassLabels : ["false", "true"],
+                    BinaryLabels(signature),
                     isBinary: true
                 );
         }
@@ -205,6 +205,15 @@ internal sealed class PredictedClasses
         signature.ClassLabels.Count == classes
             ? signature.ClassLabels
             : [.. Enumerable.Range(0, classes).Select(i => i.ToString())];
+
+    // If a model also has a category output, the signature's labels belong to that output.
+    private static IReadOnlyList<string> BinaryLabels(ModelSignature signature) =>
+        signature.ClassLabels.Count == 2
+        && !signature.Outputs.Any(output =>
+            output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
+        )
+            ? signature.ClassLabels
+            : ["false", "true"];
 
     private static bool IsScore(InferenceTensor tensor) =>
         tensor.Datatype is "FP32" or "FP64" or "FP16" && tensor.Shape.Count > 0;
