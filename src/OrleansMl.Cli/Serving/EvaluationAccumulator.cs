@@ -5,6 +5,7 @@ using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
+using OrleansMl.Core.Watching.Quality;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -18,6 +19,8 @@ internal sealed class EvaluationAccumulator(
     ExampleKeys keys
 )
 {
+    private const int ListedLabels = 10;
+
     private static readonly string[] Truths = ["false", "true"];
 
     private readonly GroundTruthValues _truths = new(
@@ -47,6 +50,14 @@ internal sealed class EvaluationAccumulator(
         .DistinctBy(pair => pair.label)
         .ToDictionary(pair => pair.label, pair => pair.i);
 
+    /// <summary>A prediction that lists every class, to match true labels with.</summary>
+    private readonly PredictedValue _allClasses = new()
+    {
+        Label = output.Labels.Count > 0 ? output.Labels[0] : null,
+        Probabilities = output.Labels.Distinct().ToDictionary(label => label, _ => 0.0),
+    };
+    private readonly Dictionary<string, long> _unmatched = [];
+
     /// <summary>Classifiers: true against predicted classes, unknown ones among them.</summary>
     public ConfusionCounter? Confusion { get; } =
         output.Type is FeatureType.Number
@@ -61,6 +72,15 @@ internal sealed class EvaluationAccumulator(
 
     /// <summary>The output that is scored.</summary>
     public TensorSignature Output => output.Output;
+
+    /// <summary>The class that precision, recall, F1 and PR AUC refer to; null unless a category has two classes and these metrics.</summary>
+    public string? PositiveClass =>
+        Metrics is CategoryMetrics category && output.Labels.Count == 2
+            ? output.Labels[category.Positive]
+            : null;
+
+    /// <summary>The number of rows for each true label that matches no class of the model.</summary>
+    public IReadOnlyDictionary<string, long> UnmatchedLabels => _unmatched;
 
     /// <summary>Whether the baseline is the training rows'. Otherwise it is the best constant for the evaluated rows.</summary>
     private bool HasTrainedBaseline => OutputBaseline.Of(trained) is not null;
@@ -119,6 +139,10 @@ internal sealed class EvaluationAccumulator(
     /// <summary>Returns what a reader needs to interpret the metrics.</summary>
     public IEnumerable<string> Notes()
     {
+        if (_unmatched.Count > 0)
+            yield return DescribeUnmatched();
+        if (PositiveClass is { } positive)
+            yield return $"Precision, recall, F1 and PR AUC refer to the positive class '{positive}'.";
         if (
             Confusion is { } confusion
             && ClassImbalance.Describe(
@@ -139,6 +163,20 @@ internal sealed class EvaluationAccumulator(
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>
         new() { [MetricNames.Accuracy] = accuracy };
 
+    private static string Shorten(List<string> items) =>
+        string.Join(", ", items.Take(ListedLabels))
+        + (items.Count > ListedLabels ? $" and {items.Count - ListedLabels} more" : "");
+
+    private string DescribeUnmatched()
+    {
+        var labels = _unmatched
+            .OrderByDescending(pair => pair.Value)
+            .Select(pair => $"'{pair.Key}' ({pair.Value} {(pair.Value == 1 ? "row" : "rows")})")
+            .ToList();
+        var classes = output.Labels.Select(label => $"'{label}'").ToList();
+        return $"Some true labels match no class of the model: {Shorten(labels)}. These rows count as wrong predictions, and only accuracy is computed. The model's classes are {Shorten(classes)}.";
+    }
+
     private bool TryAdd(ScoredExample example)
     {
         switch (output.Type)
@@ -157,11 +195,14 @@ internal sealed class EvaluationAccumulator(
             default:
                 if (_truths.Label(example.Truth) is not { } label)
                     return false;
+                label = _allClasses.MatchClass(label);
                 var predicted =
                     example.Label
                     ?? throw new InvalidInputException(
                         $"the model returned no label for the output '{output.Output.Name}', so the prediction cannot be compared with the ground truth."
                     );
+                if (_classes.Count > 0 && label != predicted && !_classes.ContainsKey(label))
+                    _unmatched[label] = _unmatched.GetValueOrDefault(label) + 1;
                 Confusion!.Add(label, predicted);
                 _hits.Add(1, label == predicted, target: true);
                 if (

@@ -118,6 +118,8 @@ internal sealed class EvaluationReport
                 seconds = _seconds,
                 labels = confusion?.Labels,
                 confusionMatrix = confusion?.Matrix,
+                positiveClass = _tally.PositiveClass,
+                unmatchedLabels = _tally.UnmatchedLabels,
                 metrics = _metrics,
                 reported = _reported,
                 baseline = _baseline,

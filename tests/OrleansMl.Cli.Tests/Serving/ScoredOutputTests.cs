@@ -37,6 +37,23 @@ public sealed class ScoredOutputTests
         Assert.Equal(1, tally.Confusion!.Correct);
     }
 
+    [Fact]
+    public void The_positive_class_is_named()
+    {
+        var tally = Score("status", ("True", "yes"), ("no", "no"));
+
+        Assert.Equal(2, tally.Confusion!.Correct);
+        Assert.Contains("the positive class 'yes'", string.Join(' ', tally.Notes()));
+    }
+
+    [Fact]
+    public void Labels_that_match_no_class_are_named_with_their_row_counts()
+    {
+        var tally = Score("status", ("maybe", "yes"), ("maybe", "no"), ("no", "no"));
+
+        Assert.Contains("no class of the model: 'maybe' (2 rows)", string.Join(' ', tally.Notes()));
+    }
+
     private static EvaluationAccumulator Score(
         string output,
         params (string Truth, string Predicted)[] rows

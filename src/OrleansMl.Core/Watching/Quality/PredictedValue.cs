@@ -23,4 +23,7 @@ public sealed record PredictedValue
 
     /// <summary>The number that was predicted; null: a class was.</summary>
     public double? Number { get; init; }
+
+    /// <summary>Returns the model's spelling of a true label, or the label itself if it matches no class.</summary>
+    public string MatchClass(string label) => ClassSpelling.Match(this, label);
 }
