@@ -110,6 +110,7 @@ internal sealed class EvaluationReport
                 source = $"{_source}",
                 features = _source.Features,
                 imputed = _source.Imputed,
+                unseen = _source.Unseen?.Categories,
                 examples = _tally.Examples,
                 correct = confusion?.Correct,
                 accuracy,
@@ -187,6 +188,8 @@ internal sealed class EvaluationReport
             session.Line($"note: {note}");
         if (Imputations.Summarize(_source.Imputed) is { } imputed)
             session.Line($"note: {imputed}");
+        foreach (var unseen in _source.Unseen?.Sentences() ?? [])
+            session.Line($"note: {unseen}");
         if (_source.Unanswered > 0)
             session.Line(
                 $"note: {_source.Unanswered} rows have no prediction; first error: {_source.FirstReason}"

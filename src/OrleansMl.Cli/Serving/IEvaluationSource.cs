@@ -20,6 +20,9 @@ internal interface IEvaluationSource
     /// <summary>The columns in which missing values were imputed so far.</summary>
     IReadOnlyList<ImputedColumn> Imputed => [];
 
+    /// <summary>The categories so far that were not seen in training; null if the examples have no categories.</summary>
+    UnseenCategoryCounter? Unseen => null;
+
     /// <summary>What the server decided while it read the examples, as sentences.</summary>
     IReadOnlyList<string> Reading => [];
 

@@ -24,6 +24,9 @@ internal sealed class PredictionCsvCounter
     /// <summary>The columns in which missing values were imputed.</summary>
     public IReadOnlyList<ImputedColumn> Imputed { get; private set; } = [];
 
+    /// <summary>The categories that were not seen in training.</summary>
+    public UnseenCategoryCounter Unseen { get; } = new();
+
     public void Add(ReadOnlySpan<char> text)
     {
         foreach (var c in text)
@@ -68,8 +71,11 @@ internal sealed class PredictionCsvCounter
         var note = _cell.ToString();
         _cell.Clear();
         if (note.StartsWith(Unanswered, StringComparison.Ordinal))
+        {
             WithoutAnswer++;
-        else
-            Imputed = Imputations.Add(Imputed, Imputations.Parse(note));
+            return;
+        }
+        Imputed = Imputations.Add(Imputed, Imputations.Parse(note));
+        Unseen.Add(note);
     }
 }

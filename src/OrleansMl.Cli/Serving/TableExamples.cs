@@ -32,6 +32,8 @@ internal sealed class TableExamples(
 
     public IReadOnlyList<ImputedColumn> Imputed { get; private set; } = [];
 
+    public UnseenCategoryCounter Unseen { get; } = new();
+
     public IReadOnlyList<string> Reading { get; private set; } = [];
 
     /// <summary>Returns the rows of a local file.</summary>
@@ -87,10 +89,10 @@ internal sealed class TableExamples(
                 );
             if (row.TryGetProperty("prediction", out var prediction))
             {
-                yield return output.Score(
-                    truth,
-                    prediction.Deserialize<Prediction>(ContractsJson.Options)!
-                ) with
+                var predicted = prediction.Deserialize<Prediction>(ContractsJson.Options)!;
+                foreach (var note in predicted.Notes)
+                    Unseen.Add(note);
+                yield return output.Score(truth, predicted) with
                 {
                     Values = row.GetProperty("values"),
                 };

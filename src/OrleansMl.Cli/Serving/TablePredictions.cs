@@ -89,6 +89,8 @@ internal static class TablePredictions
             return ExitCodes.Done;
         if (Imputations.Summarize(tally.Imputed) is { } imputed)
             session.Note(imputed);
+        foreach (var unseen in tally.Unseen.Sentences())
+            session.Note(unseen);
         var (rows, without) = (Math.Max(0, tally.Lines - 1), tally.WithoutAnswer);
         var summary =
             $"{TextFormat.Count(rows)} {(rows == 1 ? "row" : "rows")}{(output is null ? "" : $" in {output}")}"
@@ -108,6 +110,7 @@ internal static class TablePredictions
                     withoutAnswer = without,
                     features = answers.Features,
                     imputed = tally.Imputed,
+                    unseen = tally.Unseen.Categories,
                 },
                 summary
             );

@@ -141,6 +141,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         );
         Assert.StartsWith("C2,11,,right,", lines[5]);
         Assert.Contains("5 rows, 1 without a prediction", answered.Error);
+        Assert.Contains("training never saw 'Z9' in 'code' (1 row)", answered.Error);
 
         var output = silo.Scratch("scored.csv");
         (await silo.Oml("predict", "file-codes", "--file", rows, "--output", output)).Done();

@@ -121,7 +121,7 @@ public sealed class EvaluateCommandTests : IDisposable
                 Assert.Equal("?dataset=d&split=test", context.Request.QueryString.Value);
                 return context.Response.WriteAsync(
                     """
-                    {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{}}}
+                    {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{},"notes":["training never saw 'gig' in 'job'"]}}
                     {"line":3,"values":{},"truth":{"label":1},"prediction":{"label":"1","outputs":{}}}
                     """,
                     context.RequestAborted
@@ -134,6 +134,7 @@ public sealed class EvaluateCommandTests : IDisposable
         Assert.Equal((0, ""), (run.Code, run.Error));
         Assert.Equal(0.5, run.Json.GetProperty("accuracy").GetDouble());
         Assert.Equal(2, run.Json.GetProperty("examples").GetInt32());
+        Assert.Equal("gig", run.Json.GetProperty("unseen")[0].GetProperty("value").GetString());
     }
 
     private static Task<CliRun> Evaluate(
