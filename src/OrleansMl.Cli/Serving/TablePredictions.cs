@@ -63,6 +63,8 @@ internal static class TablePredictions
             session.Note(sentence);
         if (answers.Features is { } features)
             session.Note($"{features}");
+        if (session.Json && output is null)
+            return await CopyJsonLinesAsync(session, answers.Content);
         var tally = new PredictionCsvCounter();
         if (output is null)
         {
@@ -85,8 +87,6 @@ internal static class TablePredictions
                 File.Delete(part);
             }
         }
-        if (session.Json && output is null)
-            return ExitCodes.Done;
         if (Imputations.Summarize(tally.Imputed) is { } imputed)
             session.Note(imputed);
         foreach (var unseen in tally.Unseen.Sentences())
@@ -114,7 +114,30 @@ internal static class TablePredictions
                 },
                 summary
             );
-        return ExitCodes.Done;
+        return rows > 0 && without == rows ? FailWithoutPredictions(session) : ExitCodes.Done;
+    }
+
+    private static async Task<int> CopyJsonLinesAsync(CliSession session, Stream from)
+    {
+        using var reader = new StreamReader(from, Encoding.UTF8);
+        var to = session.Environment.Out;
+        var (hasRows, hasPrediction) = (false, false);
+        while (await reader.ReadLineAsync(session.Stopping) is { } line)
+        {
+            hasRows = true;
+            hasPrediction =
+                hasPrediction
+                || JsonSerializer.Deserialize<JsonElement>(line).TryGetProperty("prediction", out _);
+            await to.WriteAsync($"{line}\n".AsMemory(), session.Stopping);
+        }
+        await to.FlushAsync(session.Stopping);
+        return hasRows && !hasPrediction ? FailWithoutPredictions(session) : ExitCodes.Done;
+    }
+
+    private static int FailWithoutPredictions(CliSession session)
+    {
+        session.Note("error: no row has a prediction. The output gives the reason for each row.");
+        return ExitCodes.Failed;
     }
 
     private static async Task CopyAsync(

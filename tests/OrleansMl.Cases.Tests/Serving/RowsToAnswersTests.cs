@@ -147,6 +147,11 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         (await silo.Oml("predict", "file-codes", "--file", rows, "--output", output)).Done();
         Assert.Equal(answered.Out, await File.ReadAllTextAsync(output, Cancel));
 
+        var unusable = silo.Scratch("unusable.csv");
+        await File.WriteAllTextAsync(unusable, "code,weight\n101,heavy\n", Cancel);
+        (await silo.Oml("predict", "file-codes", "--file", unusable)).Ended(1);
+        (await silo.Oml("predict", "file-codes", "--file", unusable, "--json")).Ended(1);
+
         // The same over HTTP; a file that lacks an input is refused as a whole.
         using var content = new StringContent("weight\n5\n");
         var refused = await silo.Http.PostAsync(
