@@ -27,7 +27,7 @@ internal static class FeedbackCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A JSON array of outcomes; - is standard input. Each outcome is an object with the fields 'prediction' and 'value'. Instead of 'prediction', you can send 'version' (the model version) and 'id' (any unique name for the outcome)."
+            "A JSON array of outcomes; - is standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number), and 'row' (the row of the request; default 0). For traffic experiments, add 'value'. With only a 'value', you can replace 'prediction' with 'version' (the model version) and 'id' (any unique name for the outcome)."
         );
         command.Examples(
             "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
@@ -67,13 +67,40 @@ internal static class FeedbackCommand
                     Counted = total.Counted + told.Counted,
                     Repeated = total.Repeated + told.Repeated,
                     Late = total.Late + told.Late,
+                    Quality = Add(total.Quality, told.Quality),
                 };
             }
-            session.Result(
-                total,
+            session.Result(total, () => Show(session, total));
+            if (
+                total.Quality is null
+                && outcomes.Any(outcome => outcome.Label is not null || outcome.Actual is not null)
+            )
+                session.Note(
+                    "warning: 'label' and 'actual' were not recorded, because the model's quality is not monitored."
+                );
+        });
+    }
+
+    private static JoinResult? Add(JoinResult? first, JoinResult? second) =>
+        first is null || second is null
+            ? first ?? second
+            : new JoinResult
+            {
+                Joined = first.Joined + second.Joined,
+                Repeated = first.Repeated + second.Repeated,
+                Unknown = first.Unknown + second.Unknown,
+            };
+
+    private static void Show(CliSession session, FeedbackResult total)
+    {
+        if (total.Quality is null || total.Counted + total.Repeated + total.Late > 0)
+            session.Line(
                 $"{total.Counted} counted, {total.Repeated} already reported, {total.Late} too late"
             );
-        });
+        if (total.Quality is { } quality)
+            session.Line(
+                $"ground truth: {quality.Joined} joined with predictions, {quality.Repeated} already reported, {quality.Unknown} without a stored prediction"
+            );
     }
 
     private static async Task<IReadOnlyList<OutcomeReport>> ReadAsync(

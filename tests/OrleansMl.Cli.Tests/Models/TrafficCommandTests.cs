@@ -192,6 +192,12 @@ public sealed class TrafficCommandTests : IDisposable
                 counted = 2,
                 repeated = 1,
                 late = 0,
+                quality = new
+                {
+                    joined = 3,
+                    repeated = 2,
+                    unknown = 1,
+                },
             }
         );
         var outcomes = JsonSerializer.Serialize(
@@ -216,7 +222,10 @@ public sealed class TrafficCommandTests : IDisposable
             "-"
         );
 
-        Assert.Equal("4 counted, 2 already reported, 0 too late\n", run.Out);
+        Assert.Equal(
+            "4 counted, 2 already reported, 0 too late\nground truth: 6 joined with predictions, 4 already reported, 2 without a stored prediction\n",
+            run.Out
+        );
         Assert.Equal(
             [1000, 1],
             gateway.Requests.Select(r =>
