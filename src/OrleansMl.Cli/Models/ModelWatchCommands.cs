@@ -88,7 +88,8 @@ internal static class ModelWatchCommands
             );
     }
 
-    private static void Quality(CliSession session, WatchSnapshot watch) =>
+    private static void Quality(CliSession session, WatchSnapshot watch)
+    {
         session.Table(
             watch.Quality,
             (
@@ -105,6 +106,15 @@ internal static class ModelWatchCommands
                 q => string.Join(", ", q.Total.Metrics.Select(Metric))
             )
         );
+        foreach (
+            var quality in watch.Quality.Where(q =>
+                q is { Version: not null, Total.UnmatchedLabels: > 0 }
+            )
+        )
+            session.Line(
+                $"warning: {quality.Total.UnmatchedLabels} of {quality.Total.Outcomes} labels match no class of {watch.Model}@{quality.Version} and count as wrong predictions. 'oml model show {watch.Model}@{quality.Version}' lists the classes."
+            );
+    }
 
     private static string Metric(QualityMetric metric) =>
         $"{metric.Measure} {metric.Value:0.####}"

@@ -23,4 +23,11 @@ public sealed record QualityReport
     /// </summary>
     [Id(3)]
     public required IReadOnlyList<QualityMetric> Metrics { get; init; }
+
+    /// <summary>
+    /// The number of outcomes whose label matched no class of the model. They count as wrong predictions in <see cref="Metrics"/>.
+    /// Always 0 for a model without probabilities or with 100 or more classes.
+    /// </summary>
+    [Id(4)]
+    public long UnmatchedLabels { get; init; }
 }

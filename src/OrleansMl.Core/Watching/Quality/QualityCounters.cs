@@ -26,6 +26,9 @@ public sealed record QualityCounters
     /// <summary>Of classes with probabilities: how many there are.</summary>
     public long Scored { get; init; }
 
+    /// <summary>Of classes with probabilities: the true labels that matched no class of the model.</summary>
+    public long Unmatched { get; init; }
+
     /// <summary>The sum of −ln p of what came true, and of its squares.</summary>
     public double LogLoss { get; init; }
 
@@ -83,9 +86,15 @@ public sealed record QualityCounters
             Confidence = confidence,
             Correct = isRight ? 1 : 0,
         };
+        // A full list of probabilities may have been truncated, so the label can still be a class.
+        var isUnmatched =
+            !isRight
+            && probabilities.Count < PredictedValue.MaxClasses
+            && !probabilities.ContainsKey(truth);
         return tally with
         {
             Scored = 1,
+            Unmatched = isUnmatched ? 1 : 0,
             LogLoss = loss,
             LogLossSquares = loss * loss,
             Brier = brier,
@@ -108,6 +117,7 @@ public sealed record QualityCounters
             Correct = a.Correct + b.Correct,
             Classes = a.Classes + b.Classes,
             Scored = a.Scored + b.Scored,
+            Unmatched = a.Unmatched + b.Unmatched,
             LogLoss = a.LogLoss + b.LogLoss,
             LogLossSquares = a.LogLossSquares + b.LogLossSquares,
             Brier = a.Brier + b.Brier,

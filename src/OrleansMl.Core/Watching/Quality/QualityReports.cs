@@ -68,6 +68,7 @@ public static class QualityReports
             From = DateTimeOffset.FromUnixTimeSeconds(from),
             To = DateTimeOffset.FromUnixTimeSeconds(to),
             Outcomes = tally.Count,
+            UnmatchedLabels = tally.Unmatched,
             Metrics = QualityMeasures.Of(tally),
         };
 }
