@@ -39,8 +39,10 @@ internal static class TrafficText
             session.Line(
                 $"canary {canary.Candidate} against stable version {canary.Stable}: {canary.Phase}, step {canary.Step}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
             );
-        if (traffic is { Canary.Phase: CanaryPhase.Running, Policy.Canary: { } policy })
-            session.Line(CanaryWait.Describe(policy, traffic.Canary));
+        if (traffic is { Canary.Phase: CanaryPhase.Running, Policy.Canary: not null })
+            session.Line(
+                CanaryWait.Describe(traffic, session.Environment.TimeProvider.GetUtcNow())
+            );
         foreach (
             var decision in traffic.Decisions.OrderByDescending(d => d.At).Take(ShownDecisions)
         )

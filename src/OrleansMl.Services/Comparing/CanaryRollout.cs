@@ -90,17 +90,14 @@ public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
         CancellationToken stop
     )
     {
-        if (
-            traffic
-            is not { Canary: { Phase: CanaryPhase.Running } canary, Policy.Canary: { } policy }
-        )
+        if (traffic is not { Canary.Phase: CanaryPhase.Running, Policy.Canary: not null })
             return null;
         if (
             keys.GetIdleTimeout() is not { } timeout
             || traffic.Since is not { } began
             || traffic.Arms.Any(arm => arm.Requests > 0)
         )
-            return CanaryWait.Describe(policy, canary);
+            return CanaryWait.Describe(traffic, time.GetUtcNow());
         if (time.GetUtcNow() < began + timeout)
             return $"the model has received no requests; if none arrive by {CanaryWait.Format(began + timeout)}, the version is promoted untested (see canary.max_wait)";
 

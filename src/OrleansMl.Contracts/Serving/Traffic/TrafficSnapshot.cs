@@ -36,4 +36,8 @@ public sealed record TrafficSnapshot
     /// <summary>The last 200 decisions across all experiments, newest first.</summary>
     [Id(7)]
     public IReadOnlyList<TrafficDecision> Decisions { get; init; } = [];
+
+    /// <summary>The number of requests that the canary's new version has served in the current step; null if there is no canary.</summary>
+    [Id(8)]
+    public long? CanaryStepRequests { get; init; }
 }

@@ -6,16 +6,39 @@ namespace OrleansMl.Core.Serving.Traffic;
 /// <summary>Describes what a running canary's step is waiting for.</summary>
 public static class CanaryWait
 {
-    /// <summary>Returns the step's condition and deadline as a clause.</summary>
-    public static string Describe(CanaryPolicy policy, CanaryStatus status)
+    /// <summary>Returns the step's unmet conditions and its deadline as a clause; empty if there is no canary.</summary>
+    public static string Describe(TrafficSnapshot traffic, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(policy);
-        ArgumentNullException.ThrowIfNull(status);
-        var needs =
-            $"this step needs {policy.MinRequests:N0} requests to version {status.Candidate}";
-        return policy.MaxWaitSeconds is { } seconds
-            ? $"{needs} and ends by {Format(status.Since.AddSeconds(Math.Max(seconds, policy.HoldSeconds)))} at the latest"
-            : $"{needs} and waits for them indefinitely (set maxWaitSeconds to limit this)";
+        ArgumentNullException.ThrowIfNull(traffic);
+        if (traffic is not { Canary: { } status, Policy.Canary: { } policy })
+            return "";
+
+        List<string> unmet = [];
+        if ((traffic.CanaryStepRequests ?? 0) < policy.MinRequests)
+            unmet.Add(
+                $"{policy.MinRequests:N0} requests to version {status.Candidate} (minRequests)"
+            );
+        if (
+            policy.MaxQualityDrop is not null
+            && Math.Min(Outcomes(status.Stable), Outcomes(status.Candidate)) < policy.MinFeedback
+        )
+            unmet.Add(
+                $"{policy.MinFeedback:N0} outcomes with a 'value' for each version (minFeedback)"
+            );
+        var deadline =
+            unmet.Count == 0 ? ""
+            : policy.MaxWaitSeconds is { } seconds
+                ? $"; it ends by {Format(status.Since.AddSeconds(Math.Max(seconds, policy.HoldSeconds)))} at the latest"
+            : "; it has no timeout (set maxWaitSeconds to add one)";
+        var held = status.Since.AddSeconds(policy.HoldSeconds);
+        if (now < held)
+            unmet.Add($"its minimum duration to end at {Format(held)} (holdSeconds)");
+        return unmet.Count == 0
+            ? "this step has met its conditions and is about to end"
+            : $"this step is waiting for {string.Join(" and for ", unmet)}{deadline}";
+
+        long Outcomes(int version) =>
+            traffic.Arms.FirstOrDefault(arm => arm.Version == version)?.Outcomes ?? 0;
     }
 
     /// <summary>Formats a deadline.</summary>

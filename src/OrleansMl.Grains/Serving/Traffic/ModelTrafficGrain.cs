@@ -325,6 +325,9 @@ internal sealed partial class ModelTrafficGrain(
             ],
             Shadows = state.Shadows,
             Canary = state.Canary,
+            CanaryStepRequests = state.Canary is { } canary
+                ? Arm(state.StepArms, canary.Candidate).Requests
+                : null,
             Decisions = state.Decisions,
         };
     }

@@ -20,6 +20,48 @@ public sealed class CanaryRulesTests
         WatchSeconds = 300,
     };
 
+    [Theory]
+    [InlineData(99, 50, 60, "minRequests")]
+    [InlineData(100, 49, 60, "minFeedback")]
+    [InlineData(100, 50, 59, "holdSeconds")]
+    public void The_status_names_only_the_unmet_condition(
+        long requests,
+        long outcomes,
+        int seconds,
+        string unmet
+    )
+    {
+        var traffic = new TrafficSnapshot
+        {
+            Model = "m",
+            Experiment = 1,
+            Policy = new TrafficPolicy { Canary = Policy },
+            Arms =
+            [
+                new ArmStatistics { Version = 1, Outcomes = outcomes },
+                new ArmStatistics { Version = 2, Outcomes = 50 },
+            ],
+            Canary = new CanaryStatus
+            {
+                Phase = CanaryPhase.Running,
+                Stable = 1,
+                Candidate = 2,
+                Step = 0,
+                Share = 0.1,
+                Since = Start,
+            },
+            CanaryStepRequests = requests,
+        };
+        string[] keys = ["minRequests", "minFeedback", "holdSeconds"];
+
+        var text = CanaryWait.Describe(traffic, Start.AddSeconds(seconds));
+
+        Assert.All(
+            keys,
+            key => Assert.Equal(key == unmet, text.Contains(key, StringComparison.Ordinal))
+        );
+    }
+
     [Fact]
     public void A_step_ends_when_time_calls_and_outcomes_suffice_and_not_before()
     {
