@@ -60,7 +60,7 @@ internal static class TrafficCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A file with the 'traffic' section to apply, such as examples/serving-canary.json. '-' reads standard input."
+            "A JSON file of the form {\"traffic\": {…}}, such as examples/serving-canary.json. '-' reads standard input."
         );
         var none = command.Option<bool>(
             "--none",

@@ -37,7 +37,7 @@ internal static class TrafficText
             );
         if (traffic.Canary is { } canary)
             session.Line(
-                $"canary {canary.Candidate} against stable version {canary.Stable}: {canary.Phase}, step {canary.Step}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
+                $"canary {canary.Candidate} against stable version {canary.Stable}: {Phase(canary.Phase)}, step {canary.Step}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
             );
         if (traffic is { Canary.Phase: CanaryPhase.Running, Policy.Canary: not null })
             session.Line(
@@ -67,6 +67,18 @@ internal static class TrafficText
             ("significant", m => m.Significant ? "yes" : "no")
         );
     }
+
+    private static string Phase(CanaryPhase phase) =>
+        phase switch
+        {
+            CanaryPhase.Running => "running",
+            CanaryPhase.Promoting => "promoting",
+            CanaryPhase.Watching => "promoted and still monitored",
+            CanaryPhase.Promoted => "promoted",
+            CanaryPhase.RollingBack => "rolling back",
+            CanaryPhase.RolledBack => "rolled back",
+            _ => $"{phase}",
+        };
 
     private static string Milliseconds(double? seconds) =>
         seconds is { } value ? $"{TextFormat.Number(value * 1000)} ms" : "";

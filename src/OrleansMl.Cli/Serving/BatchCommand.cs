@@ -51,7 +51,8 @@ internal static class BatchCommand
         await foreach (var seen in session.Client.Jobs.WatchAsync(job, session.Stopping))
         {
             last = seen;
-            if (!session.Json)
+            // The summary below starts with the final status.
+            if (!session.Json && seen.Phase is InferenceJobPhase.Queued or InferenceJobPhase.Running)
                 session.Line(JobText.Line(seen));
         }
         session.Result(last, () => JobText.Show(session, last!));

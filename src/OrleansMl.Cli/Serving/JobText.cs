@@ -22,7 +22,9 @@ internal static class JobText
                 : $"{spec.Model} on a request"
         );
         if (job.Attempt > 0)
-            session.Line($"attempt {job.Attempt} on {job.Silo}, {job.Chunks.Count} chunks done");
+            session.Line(
+                $"attempt {job.Attempt} on {job.Silo}, {job.Chunks.Count} {(job.Chunks.Count == 1 ? "chunk" : "chunks")} done"
+            );
         if (job.ResultDataset is { } result)
             session.Line($"created dataset {result}");
         else if (job.Phase is InferenceJobPhase.Succeeded)

@@ -32,12 +32,12 @@ internal sealed partial class ModelTrafficGrain
         if (state is not { Policy.Canary: { } policy, Canary: { } status } || !IsActive(status))
             throw new ConflictException(
                 state.Canary is { } ended
-                    ? $"The canary of model '{Model}' is {ended.Phase}: {ended.Reason}."
+                    ? $"The canary of model '{Model}' was already {(ended.Phase is CanaryPhase.Promoted ? "promoted" : "rolled back")}: {ended.Reason}."
                     : $"Model '{Model}' has no canary; set one in its serving policy."
             );
         if (command.Action != CanaryAction.RollBack && status.Phase != CanaryPhase.Running)
             throw new ConflictException(
-                $"The canary of model '{Model}' is in phase {status.Phase}, so it can only be rolled back."
+                $"The canary of model '{Model}' has finished its steps, so it can only be rolled back."
             );
 
         var move = command.Action switch
