@@ -20,7 +20,12 @@ internal static partial class TimeOptions
     ) => session.Get(option) is { } text ? Parse(option.Name, text, zone, session.Note) : null;
 
     /// <summary>Parses the value of the option with this name.</summary>
-    public static DateTimeOffset Parse(string name, string text, DateTimeStyles zone, Action<string> warn)
+    public static DateTimeOffset Parse(
+        string name,
+        string text,
+        DateTimeStyles zone,
+        Action<string> warn
+    )
     {
         var error =
             $"{name}: expected an ISO 8601 date or time, such as 2026-03-31 or 2026-03-31T14:05:00+02:00, got '{text}'.";

@@ -45,7 +45,12 @@ public sealed class TimeOptionsTests
     {
         List<string> warnings = [];
 
-        var time = TimeOptions.Parse("--at", "10/01/2026", DateTimeStyles.AssumeUniversal, warnings.Add);
+        var time = TimeOptions.Parse(
+            "--at",
+            "10/01/2026",
+            DateTimeStyles.AssumeUniversal,
+            warnings.Add
+        );
 
         Assert.Equal(10, time.Month);
         Assert.Contains("as 2026-10-01", Assert.Single(warnings), StringComparison.Ordinal);

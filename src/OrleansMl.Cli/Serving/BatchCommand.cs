@@ -52,7 +52,9 @@ internal static class BatchCommand
         {
             last = seen;
             // The summary below starts with the final status.
-            if (!session.Json && seen.Phase is InferenceJobPhase.Queued or InferenceJobPhase.Running)
+            if (
+                !session.Json && seen.Phase is InferenceJobPhase.Queued or InferenceJobPhase.Running
+            )
                 session.Line(JobText.Line(seen));
         }
         session.Result(last, () => JobText.Show(session, last!));

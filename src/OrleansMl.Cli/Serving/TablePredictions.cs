@@ -127,7 +127,9 @@ internal static class TablePredictions
             hasRows = true;
             hasPrediction =
                 hasPrediction
-                || JsonSerializer.Deserialize<JsonElement>(line).TryGetProperty("prediction", out _);
+                || JsonSerializer
+                    .Deserialize<JsonElement>(line)
+                    .TryGetProperty("prediction", out _);
             await to.WriteAsync($"{line}\n".AsMemory(), session.Stopping);
         }
         await to.FlushAsync(session.Stopping);

@@ -161,7 +161,10 @@ public sealed class SimulateCommandTests : IDisposable
     {
         await using var federation = await FakeFederation.StartAsync();
         federation.Gateway.OnJson("POST", "/api/v1/federated/enrolments", new { token = "omle_1" });
-        Write("job.yaml", "{ name: shop.phones, model: { start: a }, stop: { rounds: 3 } }"u8.ToArray());
+        Write(
+            "job.yaml",
+            "{ name: shop.phones, model: { start: a }, stop: { rounds: 3 } }"u8.ToArray()
+        );
 
         var run = await RunAsync(federation, "seed: 4", options: ["--api-key", "key"]);
 
@@ -169,7 +172,9 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Contains("\"project\":\"shop\"", federation.Gateway.Requests.First().Text);
         Assert.Equal(
             "Bearer omle_1",
-            federation.Gateway.Requests.First(r => r.Path == "/fl/v1/devices").Headers["Authorization"]
+            federation.Gateway.Requests.First(r => r.Path == "/fl/v1/devices").Headers[
+                "Authorization"
+            ]
         );
     }
 
@@ -258,6 +263,12 @@ public sealed class SimulateCommandTests : IDisposable
             """,
             Token
         );
-        return await CliRun.Of(federation.Gateway, "", false, Token, ["fl", "simulate", config, .. options ?? []]);
+        return await CliRun.Of(
+            federation.Gateway,
+            "",
+            false,
+            Token,
+            ["fl", "simulate", config, .. options ?? []]
+        );
     }
 }
