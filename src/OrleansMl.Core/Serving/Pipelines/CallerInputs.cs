@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Core.Serving.Pipelines;
@@ -30,7 +31,7 @@ internal sealed class CallerInputs(
             var packed = takers.Find(t =>
                 t.Columns is not null && t.Shape.SequenceEqual(signature.Shape)
             );
-            signatures.Add(signature with { Columns = packed?.Columns });
+            signatures.Add(signature with { Columns = packed?.Columns, Kind = KindOf(takers) });
         }
 
         // A request cannot name a column that belongs to two inputs.
@@ -39,6 +40,13 @@ internal sealed class CallerInputs(
             ? signatures
             : [.. signatures.Select(input => input with { Columns = null })];
     }
+
+    /// <summary>Dates and booleans are parsed by their column type, so the pipeline needs the type that its models agree on.</summary>
+    private static ColumnKind? KindOf(List<TensorSignature> takers) =>
+        takers is [{ Kind: ColumnKind.Date or ColumnKind.Boolean } first, ..]
+        && takers.TrueForAll(taker => taker.Kind == first.Kind)
+            ? first.Kind
+            : null;
 
     private IEnumerable<(string Input, TensorSignature Takes)> Uses()
     {
