@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Federated.Simulation;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Federated;
 
@@ -50,7 +51,7 @@ internal static class FlCommand
                     return told.Phase is FederatedJobPhase.Cancelled
                         ? told
                         : throw new ConflictException(
-                            $"job {job} cannot be cancelled: its phase is {FlText.Phase(told)}."
+                            $"job {job} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
                         );
                 },
                 Told
@@ -104,5 +105,5 @@ internal static class FlCommand
         command.Argument<string>("JOB", "The job's name.");
 
     private static void Told(CliSession session, FederatedJobSnapshot job) =>
-        session.Line($"job {job.Spec.Name} is {FlText.Phase(job)}");
+        session.Line(FlText.Status(job));
 }

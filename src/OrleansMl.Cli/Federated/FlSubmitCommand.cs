@@ -42,7 +42,7 @@ internal static class FlSubmitCommand
                 () =>
                 {
                     session.Line(
-                        $"job {job.Spec.Name} is {FlText.Phase(job)}, for model {job.Spec.Model.RegisterAs}"
+                        $"{FlText.Status(job)}, for model {job.Spec.Model.RegisterAs}"
                     );
                     session.Line($"watch it with: oml fl watch {job.Spec.Name}");
                 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Continuing;
 
 namespace OrleansMl.Cli.Training;
@@ -10,6 +11,11 @@ internal static class RunText
 
     public static string Phase(TrainingRunPhase phase, int? queuePosition = null) =>
         queuePosition is { } position ? $"{Name(phase)} ({position})" : Name(phase);
+
+    /// <summary>The run's ID and phase as a sentence.</summary>
+    public static string Status(TrainingRunSnapshot run) =>
+        $"run {run.Id} {PhaseText.WithVerb(run.Phase)}"
+        + (run.QueuePosition is { } position ? $" ({position})" : "");
 
     public static string Progress(TrainingProgress? progress) =>
         progress is null or { TotalSteps: 0 }

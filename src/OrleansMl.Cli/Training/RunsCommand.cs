@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Training;
 
@@ -37,7 +38,7 @@ internal static class RunsCommand
                     return told.Phase is TrainingRunPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
-                            $"run {run} cannot be cancelled: its phase is {RunText.Phase(told.Phase)}."
+                            $"run {run} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
                         );
                 },
                 Told
@@ -146,6 +147,6 @@ internal static class RunsCommand
 
     private static void Told(CliSession session, TrainingRunSnapshot run) =>
         session.Line(
-            $"run {run.Id} is {RunText.Phase(run.Phase, run.QueuePosition)}{(run.CancelRequested ? ", cancellation requested" : "")}"
+            $"{RunText.Status(run)}{(run.CancelRequested ? ", cancellation requested" : "")}"
         );
 }

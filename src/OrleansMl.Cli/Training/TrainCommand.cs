@@ -132,7 +132,7 @@ internal static class TrainCommand
                 () =>
                 {
                     session.Line(
-                        $"run {run.Id} is {RunText.Phase(run.Phase, run.QueuePosition)}, on {run.Spec.Dataset} for model {run.Spec.Model}"
+                        $"{RunText.Status(run)}, on {run.Spec.Dataset} for model {run.Spec.Model}"
                     );
                     RunText.Waiting(session, run);
                     RunText.Notes(session, run.Notes);

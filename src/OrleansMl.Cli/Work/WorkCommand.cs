@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Code;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 
 namespace OrleansMl.Cli.Work;
@@ -43,7 +44,7 @@ internal static class WorkCommand
                     return told.Phase is WorkPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
-                            $"task {work} cannot be cancelled: its phase is {WorkText.Phase(told.Phase)}."
+                            $"task {work} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
                         );
                 },
                 Told

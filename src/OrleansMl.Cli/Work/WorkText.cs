@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Cli.Work;
@@ -7,7 +8,7 @@ namespace OrleansMl.Cli.Work;
 internal static class WorkText
 {
     public static string Line(WorkSnapshot work) =>
-        $"task {work.Id} is {Phase(work.Phase)}"
+        $"task {work.Id} {PhaseText.WithVerb(work.Phase)}"
         + (work.QueuePosition is { } position ? $", number {position} in the queue" : "")
         + (work.Progress is { } progress ? $", {Progress(progress)}" : "")
         + (

@@ -42,7 +42,7 @@ public static class WorkError
         ArgumentNullException.ThrowIfNull(work);
         if (work.Phase is WorkPhase.Cancelled)
             return new ConflictException($"Task '{work.Id}' was cancelled.");
-        var text = work.Error ?? $"Task '{work.Id}' is {work.Phase}.";
+        var text = work.Error ?? $"Task '{work.Id}' {PhaseText.WithVerb(work.Phase)}.";
         return work.ErrorCode switch
         {
             InvalidInput or CodeFailed => new InvalidInputException(text),

@@ -184,7 +184,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         RequireExisting();
         if (State.Course.Phase is not (WorkPhase.Failed or WorkPhase.Cancelled))
             throw new ConflictException(
-                $"{_names.Noun} '{Id}' is {State.Course.Phase}; only a failed or cancelled task can be resumed."
+                $"{_names.Noun} '{Id}' {PhaseText.WithVerb(State.Course.Phase)}; only a failed or cancelled task can be resumed."
             );
 
         await AuthorizeResumeAsync(cancellationToken);

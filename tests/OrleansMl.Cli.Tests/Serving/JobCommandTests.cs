@@ -41,7 +41,7 @@ public sealed class JobCommandTests : IDisposable
 
         Assert.Equal(0, run.Code);
         Assert.Contains("job j is running, 40 of 100 rows", run.Out);
-        Assert.Equal(1, run.Out.AsSpan().Count("job j is succeeded".AsSpan()));
+        Assert.Equal(1, run.Out.AsSpan().Count("job j has succeeded".AsSpan()));
         Assert.Contains("created dataset scored@1", run.Out);
         var requests = gateway.Requests.ToList();
         Assert.StartsWith("?jobId=", requests[0].Query);

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Rounds;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Starting;
@@ -17,7 +18,7 @@ internal sealed partial class FederatedJobGrain
         var state = RequireState();
         if (RoundTransitions.IsEnded(state.Phase))
             throw new ConflictException(
-                $"Federated job '{Job}' cannot be paused because its phase is {state.Phase}."
+                $"Federated job '{Job}' cannot be paused because it {PhaseText.WithVerb(state.Phase)}."
             );
 
         if (state.Phase is FederatedJobPhase.Running && IsBetweenRounds(state))
@@ -49,7 +50,7 @@ internal sealed partial class FederatedJobGrain
         }
         else if (state.Phase is FederatedJobPhase.Succeeded)
             throw new ConflictException(
-                $"Federated job '{Job}' cannot be resumed because its phase is {state.Phase}. To continue training, submit a new job that starts from {state.Version}."
+                $"Federated job '{Job}' cannot be resumed because it {PhaseText.WithVerb(state.Phase)}. To continue training, submit a new job that starts from {state.Version}."
             );
         else if (RoundTransitions.IsEnded(state.Phase))
             await RestartAsync(cancellationToken);
@@ -131,7 +132,7 @@ internal sealed partial class FederatedJobGrain
         var state = RequireState();
         if (RoundTransitions.IsEnded(state.Phase))
             throw new ConflictException(
-                $"Federated job '{Job}' cannot be changed because its phase is {state.Phase}. Submit a new job."
+                $"Federated job '{Job}' cannot be changed because it {PhaseText.WithVerb(state.Phase)}. Submit a new job."
             );
         if (FederatedSpecs.AreSame(RoundDecisions.Coming(state), next))
             return CreateSnapshot();

@@ -105,7 +105,8 @@ def model_id(model: Model) -> str:
     if not isinstance(model, Run | Search):
         return model
     if model.model is None:
-        raise InvalidInputError(f"{model.id} has not registered a model: it is {model.status}. Call wait() first.")
+        advice = "" if model.status in ("succeeded", "failed", "cancelled") else " Call wait() first."
+        raise InvalidInputError(f"{model.id} has not registered a model (status: {model.status}).{advice}")
     return model.model
 
 
