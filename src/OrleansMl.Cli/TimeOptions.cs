@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli;
 
 /// <summary>Parses the options that take a date or a timestamp.</summary>
-internal static partial class TimeOptions
+internal static class TimeOptions
 {
     /// <summary>Returns an option's time, or null if the option was not given.</summary>
     /// <param name="session">The command's session.</param>
@@ -27,27 +27,15 @@ internal static partial class TimeOptions
         Action<string> warn
     )
     {
-        var error =
-            $"{name}: expected an ISO 8601 date or time, such as 2026-03-31 or 2026-03-31T14:05:00+02:00, got '{text}'.";
-        if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, zone, out var time))
-            throw new InvalidInputException(error);
+        if (!TimeInput.TryParse(text, zone, out var time))
+            throw new InvalidInputException(
+                $"{name}: expected an ISO 8601 date or time, such as 2026-03-31 or 2026-03-31T14:05:00+02:00, got '{text}'.{TimeInput.Hint(text)}"
+            );
 
-        // The parser above always reads the month first.
-        if (time.Day > 12 || time.Day == time.Month || !DayAndMonthFirst().IsMatch(text))
-            return time;
-        if (text.Split('.').Length > 2)
-            throw new InvalidInputException($"{error} The order of day and month is ambiguous.");
-
-        // Scripts that were written for earlier releases may rely on the US order.
-        warn(
-            $"warning: {name} '{text}' was read with the month first, as {time:yyyy-MM-dd}. To avoid the ambiguity, write dates as YYYY-MM-DD."
-        );
+        if (TimeInput.IsAmbiguous(text))
+            warn(
+                $"warning: {name} '{text}' was read with the month first, as {time:yyyy-MM-dd}. To avoid the ambiguity, write dates as YYYY-MM-DD."
+            );
         return time;
     }
-
-    // Two numbers of one or two digits, at the start or after a time of day.
-    [GeneratedRegex(
-        @"^\s*(?:[0-9]{1,2}:[0-9:.]+\s*(?:[AaPp][Mm])?[\s,]+)?[0-9]{1,2}[\s,./-]+[0-9]{1,2}(?![0-9:])"
-    )]
-    private static partial Regex DayAndMonthFirst();
 }

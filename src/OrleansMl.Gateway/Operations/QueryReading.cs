@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -61,15 +62,10 @@ internal static class QueryReading
     {
         if (Text(request, key) is not { } text)
             return null;
-        return DateTimeOffset.TryParse(
-            text,
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal,
-            out var time
-        )
+        return TimeInput.TryParse(text, DateTimeStyles.AssumeUniversal, out var time)
             ? time
             : throw RequestException.Invalid(
-                $"{key}: expected a timestamp such as 2026-01-31T12:00:00Z, got '{text}'."
+                $"{key}: expected a timestamp such as 2026-01-31T12:00:00Z, got '{text}'.{TimeInput.Hint(text)}"
             );
     }
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
@@ -221,9 +222,9 @@ internal sealed class SqlEventLog(
                 .. partitions.Select(p => Math.Clamp(exact.Next[p.Partition], p.First, p.Next)),
             ]);
         }
-        if (!DateTimeOffset.TryParse(position, null, DateTimeStyles.AssumeUniversal, out var at))
+        if (!TimeInput.TryParse(position, DateTimeStyles.AssumeUniversal, out var at))
             throw new InvalidInputException(
-                $"'{position}' is not a valid position in topic '{topic}'. Expected earliest, latest, a timestamp (ISO 8601), or {partitions.Count} comma-separated numbers (the next position in each partition)."
+                $"'{position}' is not a valid position in topic '{topic}'. Expected earliest, latest, a timestamp (ISO 8601), or {partitions.Count} comma-separated numbers (the next position in each partition).{TimeInput.Hint(position)}"
             );
         var next = new long[partitions.Count];
         for (var i = 0; i < next.Length; i++)
