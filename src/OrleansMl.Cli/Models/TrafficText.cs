@@ -37,7 +37,7 @@ internal static class TrafficText
             );
         if (traffic.Canary is { } canary)
             session.Line(
-                $"canary {canary.Candidate} against stable version {canary.Stable}: {Phase(canary.Phase)}, step {canary.Step}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
+                $"canary {canary.Candidate} against stable version {canary.Stable}: {Phase(canary.Phase)}, step {CanaryWait.FormatStep(canary, traffic.Policy.Canary?.Steps.Count)}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
             );
         if (traffic is { Canary.Phase: CanaryPhase.Running, Policy.Canary: not null })
             session.Line(

@@ -13,6 +13,12 @@ internal static class JobStatistics
     public static bool MayResume(FederatedJobSnapshot job) =>
         job.Phase is FederatedJobPhase.Failed or FederatedJobPhase.Cancelled;
 
+    /// <summary>The text after "round N". Failed rounds have a number, but do not count towards <c>stop.rounds</c>.</summary>
+    public static string RoundSuffix(int round, int? succeeded, int rounds) =>
+        succeeded is { } count && round > Math.Min(count + 1, rounds)
+            ? $"({DisplayFormat.Count(count)} of {DisplayFormat.Count(rounds)} succeeded)"
+            : $"of {DisplayFormat.Count(rounds)}";
+
     /// <summary>Devices that got a round's task and never sent an update.</summary>
     public static int Silent(RoundRecord round) =>
         round.Steps.TryGetValue(RoundSteps.Sent, out var sent)

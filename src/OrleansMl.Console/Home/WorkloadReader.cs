@@ -1,4 +1,5 @@
 using Orleans;
+using OrleansMl.Console.Federated;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Work;
 using OrleansMl.Contracts.Federated;
@@ -175,8 +176,9 @@ internal sealed class WorkloadReader(
     private static ActiveWork Describe(FederatedJobSummary job) =>
         new($"Federated job {job.Name}", $"federated/{job.Name}", IsRunning: true, job.SubmittedAt)
         {
-            Detail = $"round {job.Round} of {job.Rounds}",
-            Fraction = Divide(job.Round, job.Rounds),
+            Detail =
+                $"round {job.Round} {JobStatistics.RoundSuffix(job.Round, job.SucceededRounds, job.Rounds)}",
+            Fraction = Divide(job.SucceededRounds ?? job.Round, job.Rounds),
         };
 
     private static ActiveWork Queue(ActiveWork row, QueueStatus status) =>

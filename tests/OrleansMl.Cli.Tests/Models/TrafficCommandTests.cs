@@ -58,7 +58,7 @@ public sealed class TrafficCommandTests : IDisposable
 
         Assert.Equal((0, ""), (run.Code, run.Error));
         Assert.Matches("7 +1,200 +2 +12.5 ms", run.Out);
-        Assert.Contains("canary 7 against stable version 6", run.Out);
+        Assert.Contains("canary 7 against stable version 6: running, step 2,", run.Out);
         Assert.Contains("step: held long enough (canary)", run.Out);
     }
 

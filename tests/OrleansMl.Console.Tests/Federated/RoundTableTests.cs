@@ -46,6 +46,14 @@ public sealed class RoundTableTests
         Assert.Equal(3, JobStatistics.Silent(Round));
     }
 
+    [Theory]
+    [InlineData(3, 2, "of 10")]
+    [InlineData(10, 10, "of 10")]
+    [InlineData(4, 2, "(2 of 10 succeeded)")]
+    [InlineData(11, 10, "(10 of 10 succeeded)")]
+    public void Failed_rounds_do_not_count_as_progress(int round, int succeeded, string text) =>
+        Assert.Equal(text, JobStatistics.RoundSuffix(round, succeeded, rounds: 10));
+
     [Fact]
     public void Drop_outs_are_told_by_the_step_before_which_they_were_lost()
     {

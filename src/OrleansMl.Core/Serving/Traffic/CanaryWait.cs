@@ -41,6 +41,17 @@ public static class CanaryWait
             traffic.Arms.FirstOrDefault(arm => arm.Version == version)?.Outcomes ?? 0;
     }
 
+    /// <summary>Formats the current step, counted from 1, such as <c>2 of 3</c>. A promoted canary is at its last step.</summary>
+    /// <param name="status">The canary's status.</param>
+    /// <param name="steps">The number of steps in the policy, or null if it is unknown.</param>
+    public static string FormatStep(CanaryStatus status, int? steps)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        return steps is { } count
+            ? $"{Math.Min(status.Step + 1, count)} of {count}"
+            : $"{status.Step + 1}";
+    }
+
     /// <summary>Formats a deadline.</summary>
     public static string Format(DateTimeOffset deadline) =>
         deadline.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
