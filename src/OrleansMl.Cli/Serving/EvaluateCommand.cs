@@ -40,7 +40,7 @@ internal static class EvaluateCommand
         );
         var images = command.Option<string?>(
             "--images IDX",
-            "An IDX file of images, optionally gzipped; use with --labels."
+            "An IDX file of images, optionally gzipped; use with --labels. Monitoring counts these images as live traffic."
         );
         var labels = command.Option<string?>(
             "--labels IDX",

@@ -70,7 +70,7 @@ internal sealed class TableExamples(
     )
     {
         using var answers = await predict(
-            target is null ? model : model.WithTarget(target),
+            (target is null ? model : model.WithTarget(target)).WithUnmonitoredTables(),
             cancellationToken
         );
         Reading = answers.Reading;

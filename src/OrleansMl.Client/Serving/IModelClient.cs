@@ -51,6 +51,9 @@ public interface IModelClient
     /// <inheritdoc cref="ModelClient.WithTarget"/>
     IModelClient WithTarget(string column);
 
+    /// <inheritdoc cref="ModelClient.WithUnmonitoredTables"/>
+    IModelClient WithUnmonitoredTables();
+
     /// <inheritdoc cref="ModelClient.PredictFileAsync"/>
     Task<FileAnswers> PredictFileAsync(
         Func<Stream> open,

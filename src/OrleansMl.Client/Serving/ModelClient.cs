@@ -42,15 +42,34 @@ public sealed class ModelClient : IModelClient
 
     private string? Target { get; init; }
 
+    private bool IsUnmonitored { get; init; }
+
     /// <summary>
     /// Returns a client for scoring files and datasets that include a ground-truth column. If an imported model has no column names, the
     /// ground-truth column is skipped and the remaining columns are matched by position.
     /// </summary>
     /// <param name="column">The column with the true values.</param>
     public ModelClient WithTarget(string column) =>
-        new(_transport, _inference, _models, Name, Reference) { Target = column };
+        new(_transport, _inference, _models, Name, Reference)
+        {
+            Target = column,
+            IsUnmonitored = IsUnmonitored,
+        };
 
     IModelClient IModelClient.WithTarget(string column) => WithTarget(column);
+
+    /// <summary>
+    /// Returns a client whose files and datasets are not live traffic, so monitoring and the payload log skip their rows. This requires the
+    /// train permission; without it, the rows are scored and monitored. Other predictions are always monitored.
+    /// </summary>
+    public ModelClient WithUnmonitoredTables() =>
+        new(_transport, _inference, _models, Name, Reference)
+        {
+            Target = Target,
+            IsUnmonitored = true,
+        };
+
+    IModelClient IModelClient.WithUnmonitoredTables() => WithUnmonitoredTables();
 
     /// <summary>Runs the model on input tensors, whose names must match the model's signature.</summary>
     /// <param name="inputs">All the model's inputs; the first dimension is the batch.</param>
@@ -199,6 +218,7 @@ public sealed class ModelClient : IModelClient
             .Add("predict", "file")
             .With("name", name)
             .With("target", Target)
+            .With("unmonitored", IsUnmonitored ? "true" : null)
             .WithTable(options);
         return await FileAnswers.OfAsync(
             await _transport.SendAsync(
@@ -239,6 +259,7 @@ public sealed class ModelClient : IModelClient
             .With("version", version)
             .With("split", split)
             .With("target", Target)
+            .With("unmonitored", IsUnmonitored ? "true" : null)
             .Call(HttpMethod.Post) with
         {
             Accept = "application/x-ndjson",

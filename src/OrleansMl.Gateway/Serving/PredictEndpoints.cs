@@ -19,6 +19,9 @@ internal static class PredictEndpoints
     private const string TargetHelp =
         "The ground-truth column. It is skipped when columns are matched to an imported model's input by position.";
 
+    private const string UnmonitoredHelp =
+        "If true, monitoring and the payload log skip the rows. Has no effect without the train permission.";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var models = routes
@@ -68,6 +71,7 @@ internal static class PredictEndpoints
             .TakesQuery("name", "The file name, used in messages and to detect the format.")
             .TakesQuery("format", "The file format, if the name does not indicate it.")
             .TakesQuery("target", TargetHelp)
+            .TakesQuery("unmonitored", UnmonitoredHelp)
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -82,6 +86,7 @@ internal static class PredictEndpoints
             .TakesQuery("name", "The file name, used in messages and to detect the format.")
             .TakesQuery("format", "The file format, if the name does not indicate it.")
             .TakesQuery("target", TargetHelp)
+            .TakesQuery("unmonitored", UnmonitoredHelp)
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -119,6 +124,7 @@ internal static class PredictEndpoints
             .TakesQuery("version", "The dataset's version; default latest.")
             .TakesQuery("split", "train, validation or test; default: all rows.")
             .TakesQuery("target", TargetHelp)
+            .TakesQuery("unmonitored", UnmonitoredHelp)
             .TakesNoBody()
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
 

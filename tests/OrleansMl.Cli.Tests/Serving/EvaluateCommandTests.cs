@@ -118,7 +118,10 @@ public sealed class EvaluateCommandTests : IDisposable
             "/api/v1/models/m/versions/1/predict/dataset",
             (context, _) =>
             {
-                Assert.Equal("?dataset=d&split=test", context.Request.QueryString.Value);
+                Assert.Equal(
+                    "?dataset=d&split=test&unmonitored=true",
+                    context.Request.QueryString.Value
+                );
                 return context.Response.WriteAsync(
                     """
                     {"line":2,"values":{},"truth":{"label":0},"prediction":{"label":"1","outputs":{},"notes":["training never saw 'gig' in 'job'"]}}

@@ -4,10 +4,12 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
@@ -32,6 +34,8 @@ internal sealed class PredictionStream(
     private const int BatchRows = 256;
     private const int MaxReading = 4_000;
     private const int MaxFeatureNames = 10;
+    private const string StillMonitored =
+        "if the model is monitored, these rows count as live traffic: skipping monitoring requires the train permission";
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
 
     private readonly ScoringCalls _calls = new(models, time);
@@ -48,6 +52,16 @@ internal sealed class PredictionStream(
         using var rowInputs = await signatures.OfRowsAsync(version, source, aborted);
         if (rowInputs.Mapping.Note is { } note)
             table = table with { Reading = [note.ReplaceLineEndings(" "), .. table.Reading] };
+
+        var calls = _calls;
+        if (QueryReading.Flag(context.Request, "unmonitored"))
+        {
+            // Applications must not evade the payload log. Trainers can already run unmonitored evaluation tasks.
+            if (Caller.May(context, Permission.Train, ResourceKind.Model, version.Name))
+                calls = calls.WithoutMonitoring();
+            else
+                table = table with { Reading = [StillMonitored, .. table.Reading] };
+        }
 
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
@@ -74,7 +88,7 @@ internal sealed class PredictionStream(
                         route,
                         new InferenceRequest { Inputs = read.Tensors }
                     );
-                var answered = await _calls.ScoreAsync(
+                var answered = await calls.ScoreAsync(
                     version,
                     read,
                     context.Response.HasStarted,
