@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
@@ -19,8 +20,6 @@ internal sealed class EvaluationAccumulator(
     ExampleKeys keys
 )
 {
-    private const int ListedLabels = 10;
-
     private static readonly string[] Truths = ["false", "true"];
 
     private readonly GroundTruthValues _truths = new(
@@ -56,7 +55,7 @@ internal sealed class EvaluationAccumulator(
         Label = output.Labels.Count > 0 ? output.Labels[0] : null,
         Probabilities = output.Labels.Distinct().ToDictionary(label => label, _ => 0.0),
     };
-    private readonly Dictionary<string, long> _unmatched = [];
+    private readonly UnknownLabels _unmatched = new();
 
     /// <summary>Classifiers: true against predicted classes, unknown ones among them.</summary>
     public ConfusionCounter? Confusion { get; } =
@@ -80,7 +79,7 @@ internal sealed class EvaluationAccumulator(
             : null;
 
     /// <summary>The number of rows for each true label that matches no class of the model.</summary>
-    public IReadOnlyDictionary<string, long> UnmatchedLabels => _unmatched;
+    public IReadOnlyDictionary<string, long> UnmatchedLabels => _unmatched.RowsByLabel;
 
     /// <summary>Whether the baseline is the training rows'. Otherwise it is the best constant for the evaluated rows.</summary>
     private bool HasTrainedBaseline => OutputBaseline.Of(trained) is not null;
@@ -139,8 +138,8 @@ internal sealed class EvaluationAccumulator(
     /// <summary>Returns what a reader needs to interpret the metrics.</summary>
     public IEnumerable<string> Notes()
     {
-        if (_unmatched.Count > 0)
-            yield return DescribeUnmatched();
+        if (_unmatched.Describe("the model", Output.Name) is { } unmatched)
+            yield return unmatched;
         if (PositiveClass is { } positive)
             yield return $"Precision, recall, F1 and PR AUC refer to the positive class '{positive}'.";
         if (
@@ -162,20 +161,6 @@ internal sealed class EvaluationAccumulator(
 
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>
         new() { [MetricNames.Accuracy] = accuracy };
-
-    private static string Shorten(List<string> items) =>
-        string.Join(", ", items.Take(ListedLabels))
-        + (items.Count > ListedLabels ? $" and {items.Count - ListedLabels} more" : "");
-
-    private string DescribeUnmatched()
-    {
-        var labels = _unmatched
-            .OrderByDescending(pair => pair.Value)
-            .Select(pair => $"'{pair.Key}' ({pair.Value} {(pair.Value == 1 ? "row" : "rows")})")
-            .ToList();
-        var classes = output.Labels.Select(label => $"'{label}'").ToList();
-        return $"Some true labels match no class of the model: {Shorten(labels)}. These rows count as wrong predictions, and only accuracy is computed. The model's classes are {Shorten(classes)}.";
-    }
 
     private bool TryAdd(ScoredExample example)
     {
@@ -202,7 +187,7 @@ internal sealed class EvaluationAccumulator(
                         $"the model returned no label for the output '{output.Output.Name}', so the prediction cannot be compared with the ground truth."
                     );
                 if (_classes.Count > 0 && label != predicted && !_classes.ContainsKey(label))
-                    _unmatched[label] = _unmatched.GetValueOrDefault(label) + 1;
+                    _unmatched.Add(label);
                 Confusion!.Add(label, predicted);
                 _hits.Add(1, label == predicted, target: true);
                 if (

@@ -1,9 +1,7 @@
-using OrleansMl.Contracts.Models;
-
 namespace OrleansMl.Core.Comparing;
 
 /// <summary>Counts the true labels that match no class of a model. Not thread-safe.</summary>
-internal sealed class UnknownLabels
+public sealed class UnknownLabels
 {
     private const int MaxCounted = 1_000;
     private const int MaxNamed = 5;
@@ -11,6 +9,9 @@ internal sealed class UnknownLabels
 
     private readonly Dictionary<string, long> _rows = [];
     private long _total;
+
+    /// <summary>The number of rows for each of the first 1,000 labels.</summary>
+    public IReadOnlyDictionary<string, long> RowsByLabel => _rows;
 
     /// <summary>Counts a row with such a label.</summary>
     public void Add(string label)
@@ -21,7 +22,9 @@ internal sealed class UnknownLabels
     }
 
     /// <summary>Returns a warning that names the most frequent labels; null if there are none.</summary>
-    public string? Describe(ModelVersionId model, string column)
+    /// <param name="model">What the warning calls the model.</param>
+    /// <param name="target">The name of the ground-truth column or of the output.</param>
+    public string? Describe(string model, string target)
     {
         if (_total == 0)
             return null;
@@ -31,7 +34,7 @@ internal sealed class UnknownLabels
         var rest = _total - named.Sum(label => label.Value);
         if (rest > 0)
             parts.Add($"others ({Rows(rest)})");
-        return $"Column '{column}' has labels that match no class of {model}: {string.Join(", ", parts)}. These rows count as misclassified and inflate the log loss, and ROC AUC, PR AUC, precision, recall and F1 are omitted. Check the spelling of the labels.";
+        return $"Some true labels for '{target}' match no class of {model}: {string.Join(", ", parts)}. These rows count as misclassified. Metrics that need known classes, such as ROC AUC, precision and recall, are omitted, and any log loss is inflated. Check the spelling of the labels.";
     }
 
     private static string Rows(long count) => count == 1 ? "1 row" : $"{count:N0} rows";

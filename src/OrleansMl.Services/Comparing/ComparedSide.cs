@@ -44,7 +44,9 @@ internal sealed record ComparedSide(
     public IEnumerable<string> DescribeUnknownLabels() =>
         Outputs
             .Select(output =>
-                _unknownByOutput.GetValueOrDefault(output.Name)?.Describe(Model, output.Truth.Name)
+                _unknownByOutput
+                    .GetValueOrDefault(output.Name)
+                    ?.Describe($"{Model}", output.Truth.Name)
             )
             .OfType<string>();
 

@@ -68,7 +68,7 @@ public sealed class ComparedOutputTests
 
         Assert.Contains(
             "no class of m@1: 'Gone' (2 rows), 'Moved' (1 row).",
-            unknown.Describe(new ModelVersionId("m", 1), "y"),
+            unknown.Describe("m@1", "y"),
             StringComparison.Ordinal
         );
     }
