@@ -22,6 +22,12 @@ internal sealed record ComparedSide(
     /// <summary>The columns in which missing values were imputed so far; null: there are none.</summary>
     public IReadOnlyList<ImputedColumn>? Imputed { get; private set; }
 
+    /// <summary>The dataset's columns that hold the version's inputs and ground truth.</summary>
+    public IEnumerable<string> ColumnNames =>
+        Inputs
+            .Columns.Select(column => column.Name)
+            .Concat(Outputs.Select(output => output.Truth.Name));
+
     /// <summary>Whether the version has scored any row so far.</summary>
     public bool HasScored { get; set; }
 

@@ -13,6 +13,7 @@ namespace OrleansMl.Services.Comparing;
 
 /// <summary>Has two versions answer the same rows, by the way that all calls go, and compares what they say with what is true.</summary>
 public sealed class ModelComparer(
+    IGrainFactory grains,
     ScoringCalls calls,
     ModelSignatures signatures,
     ILocalArtifacts artifacts,
@@ -130,6 +131,17 @@ public sealed class ModelComparer(
             .OfType<string>()
             .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
             .ToList();
+        foreach (var (version, side) in models.Zip(sides))
+        {
+            var units = await TrainingDatasets.CompareUnitsAsync(
+                grains,
+                version,
+                dataset,
+                side.ColumnNames,
+                cancellationToken
+            );
+            warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
+        }
         // Where the version has no answers, that is what is to be told.
         return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
             ? throw new InvalidInputException(

@@ -75,6 +75,22 @@ internal sealed partial class ReportBuilder(
         foreach (var note in data.Notes)
             general.AddNote(note);
 
+        var units = await TrainingDatasets.CompareUnitsAsync(
+            grains,
+            version,
+            dataset,
+            data.Mapping.Columns.Select(column => column.Name).Append(data.Target.Truth.Name),
+            stop
+        );
+        foreach (var difference in units)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                "unit_mismatch",
+                $"In {dataset.Id}, {difference}.",
+                "1 column",
+                "Convert the values to the unit of the training data, and import them again."
+            );
+
         using var session = await ScoringCalls.OffPoolAsync(
             () => runtime.Load(onnx.Path, version.Signature),
             stop

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Validation;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Scoring;
@@ -18,8 +19,36 @@ public static class TrainingDatasets
     {
         ArgumentNullException.ThrowIfNull(models);
         ArgumentNullException.ThrowIfNull(grains);
+        var snapshot = await models.FindVersionAsync(version, cancellationToken);
+        return await DescribeAsync(grains, snapshot, cancellationToken);
+    }
+
+    /// <summary>Describes the columns whose unit in an evaluated dataset differs from that in a version's training data.</summary>
+    internal static async Task<IReadOnlyList<string>> CompareUnitsAsync(
+        IGrainFactory grains,
+        ModelVersionSnapshot version,
+        DatasetManifest evaluated,
+        IEnumerable<string> columns,
+        CancellationToken cancellationToken
+    )
+    {
+        if (evaluated.Id == version.Lineage.Dataset)
+            return [];
+
+        // A private dataset does not reveal its units.
+        return await DescribeAsync(grains, version, cancellationToken) is { Policy: null } training
+            ? RecordedUnits.CompareWithTraining(evaluated, training.Schema, columns)
+            : [];
+    }
+
+    private static async Task<DatasetManifest?> DescribeAsync(
+        IGrainFactory grains,
+        ModelVersionSnapshot? version,
+        CancellationToken cancellationToken
+    )
+    {
         // With feature views, Dataset is the joined training set.
-        var lineage = (await models.FindVersionAsync(version, cancellationToken))?.Lineage;
+        var lineage = version?.Lineage;
         if ((lineage?.Data?.Source ?? lineage?.Dataset) is not { } id)
             return null;
 

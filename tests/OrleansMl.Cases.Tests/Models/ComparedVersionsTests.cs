@@ -22,7 +22,7 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
             .Select(row =>
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{row.Weight + (row.Noise * 4) > 7},{row.Weight + (row.Noise * 20):0.00},{(row.Weight + row.Noise > 5 ? "big" : "small")},{(row.Weight * 100) + row.Noise:0.00},{row.Weight:0.00}"
+                    $"{row.Weight + (row.Noise * 4) > 7},{row.Weight + (row.Noise * 20):0.00},{(row.Weight + row.Noise > 5 ? "big" : "small")},{(row.Weight * 100) + row.Noise:0.00},{row.Weight:0.00}kg"
                 )
             );
         var file = silo.Scratch("compared.csv");
@@ -54,6 +54,27 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
                 slices[output].GetProperty(ours).GetDouble(),
                 tolerance: 0.01
             );
+
+        var pounds = silo.Scratch("compared-pounds.csv");
+        var text = await File.ReadAllTextAsync(file, Token);
+        await File.WriteAllTextAsync(
+            pounds,
+            text.Replace("kg", "lb", StringComparison.Ordinal),
+            Token
+        );
+        (await silo.Oml("dataset", "import", "compared-pounds", pounds)).Done();
+        Assert.Contains(
+            "For compared@1, column 'weight' has the unit 'lb'",
+            (await SubmitAsync("evaluate", "{ model: compared@1, dataset: compared-pounds }"))
+                .Done()
+                .Out
+        );
+        Assert.Contains(
+            "unit_mismatch",
+            (await silo.Oml("model", "report", "compared@1", "--data", "compared-pounds", "--json"))
+                .Done()
+                .Out
+        );
 
         // Hardly trained, it answers near the mean: by squared errors that would be the better quantile.
         await TrainAsync(
