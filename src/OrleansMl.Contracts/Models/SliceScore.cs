@@ -40,6 +40,10 @@ public sealed record SliceScore
     /// <summary>The half-width of the 95% confidence interval of <see cref="Gain"/>. A gain larger than this half-width is statistically significant.</summary>
     public double? Noise { get; init; }
 
+    /// <summary>The two-sided p-value of <see cref="Gain"/>, not corrected for multiple comparisons; null if there is no <see cref="Noise"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? PValue { get; init; }
+
     /// <summary>Whether the model is significantly better: the gain's confidence interval lies above zero.</summary>
     public bool IsBetter => Gain > Noise;
 

@@ -30,13 +30,13 @@ internal sealed class PairedLossDifferences
     }
 
     /// <summary>
-    /// Returns the half-width of the mean gain's 95% confidence interval; null for fewer than two rows. It is the widest of those that take
-    /// rows, whole groups and consecutive periods as the independent units.
+    /// Returns the half-width of the mean gain's 95% confidence interval and its p-value; null for fewer than two rows. Each is the largest
+    /// of those that take rows, whole groups and consecutive periods as the independent units.
     /// </summary>
-    public double? Noise()
+    public (double? Noise, double? PValue) Test()
     {
         if (_count < 2)
-            return null;
+            return (null, null);
 
         // The spread of the differences, not of the losses: rows that are hard for both weigh nothing.
         var mean = _sum / _count;
@@ -57,6 +57,9 @@ internal sealed class PairedLossDifferences
                     TimeBlocks.Of(times).ConvertAll(rows => rows.Sum(row => influence[row]))
                 )
             );
-        return variances.Max(variance => variance?.Margin);
+        return (
+            variances.Max(variance => variance?.Margin),
+            variances.Max(variance => variance?.PValueOf(mean))
+        );
     }
 }

@@ -22,8 +22,10 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
         _gains.Add(model.GainOver(compared), model.Key);
     }
 
-    public SliceScore ToScore() =>
-        new()
+    public SliceScore ToScore()
+    {
+        var (noise, pValue) = _gains.Test();
+        return new()
         {
             Slice = name,
             Rows = _model.Rows,
@@ -32,6 +34,8 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
             Against = _other.Metrics(),
             Baseline = _model.BaselineMetrics(),
             Gain = _gains.Mean,
-            Noise = _gains.Noise(),
+            Noise = noise,
+            PValue = pValue,
         };
+    }
 }

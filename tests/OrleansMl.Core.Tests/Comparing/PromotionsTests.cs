@@ -109,6 +109,38 @@ public sealed class PromotionsTests
     }
 
     [Fact]
+    public void Many_unchanged_slices_seldom_block_a_promotion_but_a_worse_one_does()
+    {
+        var random = new Random(7);
+        var (byChance, blocked) = (0, 0);
+        for (var trial = 0; trial < 100; trial++)
+        {
+            SliceScore[] slices =
+            [
+                Score("all", 0.5, 0.1),
+                .. Enumerable.Range(0, 20).Select(i => Simulate($"equal {i}", 0)),
+            ];
+            byChance += Blocks(slices) ? 1 : 0;
+            blocked += Blocks([.. slices, Simulate("worse", -0.4)]) ? 1 : 0;
+        }
+
+        // 2.5 are expected; without the correction, 40.
+        Assert.InRange(byChance, 0, 10);
+        Assert.Equal(100, blocked);
+
+        static bool Blocks(SliceScore[] scores) =>
+            !Promotions.Decide(Of(scores), PromotionRequirement.NotWorse).Deserves;
+
+        SliceScore Simulate(string name, double gain)
+        {
+            var tally = new SliceComparisonAccumulator(name);
+            for (var row = 0; row < 40; row++)
+                tally.Add(Squared(2), Squared(2 + gain + random.NextDouble() - 0.5));
+            return tally.ToScore();
+        }
+    }
+
+    [Fact]
     public void A_version_that_leaves_rows_unanswered_is_no_champion_however_good_on_the_rest()
     {
         var (deserves, reason) = Promotions.Decide(

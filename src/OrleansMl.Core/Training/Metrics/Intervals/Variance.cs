@@ -33,6 +33,15 @@ internal readonly record struct Variance(double Value, double Degrees)
                 influences.Count - 1
             );
 
+    /// <summary>Returns the two-sided p-value of Student's t-test that an estimate with this variance is zero.</summary>
+    public double PValueOf(double estimate)
+    {
+        var t = estimate / Math.Sqrt(Value);
+        return double.IsNaN(t)
+            ? 1
+            : SpecialFunctions.TwoSidedStudent(t, Math.Clamp(Degrees, 1, MaxDegrees));
+    }
+
     /// <summary>Adds an independent variance. The degrees of freedom combine as in Satterthwaite (1946).</summary>
     public Variance Plus(Variance other)
     {
