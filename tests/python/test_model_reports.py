@@ -52,6 +52,11 @@ def test_a_report_on_training_rows_warns_and_passes_no_rule(deployed):
     with pytest.warns(orleansml.OrleansMlWarning, match="evaluated training rows"):
         client.promote(seen, condition="any", when="performance.accuracy > 0", alias="next")
 
+    holdout = f"{name}-holdout"
+    client.import_dataset(holdout, test)
+    promotion = client.promote(seen, condition="any", when="performance.accuracy > 0", alias="next", dataset=holdout)
+    assert promotion.promoted
+
 
 def test_reading_a_report_needs_access_to_its_dataset(silo, deployed):
     client, version, _, test = deployed

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparing;
@@ -136,8 +137,12 @@ public sealed class PromoteWork(
                 Reason = "the version already has the alias",
             };
 
+        DatasetVersionId? dataset = ask.Dataset is null
+            ? null
+            : DatasetVersionId.Parse(things[^1]["data/".Length..], CultureInfo.InvariantCulture);
+
         // Rules come first: a version with target leakage would win the comparison.
-        var rules = await ApplyRulesAsync(work.Id, id, ask, stop);
+        var rules = await ApplyRulesAsync(work.Id, id, dataset, ask, stop);
         if (rules is { Promoted: false })
             return new PromotedVersion
             {
@@ -236,6 +241,7 @@ public sealed class PromoteWork(
     private async Task<PromotionDecision?> ApplyRulesAsync(
         string work,
         ModelVersionId id,
+        DatasetVersionId? dataset,
         PromoteDocument ask,
         CancellationToken stop
     )
@@ -280,14 +286,7 @@ public sealed class PromoteWork(
             };
 
         List<string> problems = [];
-        var own = await reports.GetAsync(
-            work,
-            version,
-            [.. needed[false]],
-            ask.Dataset,
-            problems,
-            stop
-        );
+        var own = await reports.GetAsync(work, version, [.. needed[false]], dataset, problems, stop);
         if (holder is not null)
             holder = holder with
             {
@@ -295,7 +294,7 @@ public sealed class PromoteWork(
                     work,
                     champion!,
                     [.. needed[true]],
-                    ask.Dataset,
+                    dataset,
                     problems,
                     stop
                 ),

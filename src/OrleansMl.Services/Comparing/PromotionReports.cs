@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Work;
@@ -17,14 +18,14 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
     /// <param name="promotion">The ID of the promotion's task.</param>
     /// <param name="version">The version.</param>
     /// <param name="metrics">The metrics that the rules name.</param>
-    /// <param name="dataset">The rows for a version that has neither a dataset nor a report; may be null.</param>
+    /// <param name="dataset">The dataset that the promotion names, on which an imported version is judged; null if it names none.</param>
     /// <param name="problems">Receives the reason if a report cannot be computed.</param>
     /// <param name="stop">Ends the wait.</param>
     internal async Task<IReadOnlyList<ReportSummary>> GetAsync(
         string promotion,
         ModelVersionSnapshot version,
         IReadOnlyList<ReportedMetric> metrics,
-        string? dataset,
+        DatasetVersionId? dataset,
         List<string> problems,
         CancellationToken stop
     )
@@ -33,7 +34,9 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
             return [];
 
         var grain = grains.GetGrain<IModelReportGrain>($"{version.Id}");
-        var stored = await grain.ListAsync(stop);
+        var rows = FindHoldOut(version, dataset);
+        var all = await grain.ListAsync(stop);
+        var stored = Relevant(all);
         foreach (var full in new[] { false, true })
         {
             var usable = stored.Where(report => report.IsHeldOut != false).ToList();
@@ -47,12 +50,11 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
             )
                 continue;
 
-            var request = ReportRequests.Repeat(
-                version.Id,
-                usable.FirstOrDefault(),
-                version.Lineage.Dataset is null ? dataset : null,
-                full
-            );
+            // A report on other rows still supplies the label column and the settings.
+            var latest = usable.FirstOrDefault();
+            if (rows is not null && all is [var newest, ..])
+                latest = (latest ?? newest) with { Dataset = rows };
+            var request = ReportRequests.Repeat(version.Id, latest, rows?.ToString(), full);
             if (await ComputeAsync(promotion, request, stop) is { } problem)
             {
                 problems.Add(
@@ -61,12 +63,29 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
                 break;
             }
 
-            stored = await grain.ListAsync(stop);
+            stored = Relevant(await grain.ListAsync(stop));
             if (stored is [{ IsHeldOut: false }, ..])
                 break;
         }
         return stored;
+
+        List<ReportSummary> Relevant(IEnumerable<ReportSummary> reports) =>
+            [
+                .. reports.Where(report =>
+                    rows is null || report.Dataset is null || report.Dataset == rows
+                ),
+            ];
     }
+
+    /// <summary>Returns the promotion's dataset if the version has no test rows of its own and was not trained on that dataset.</summary>
+    private static DatasetVersionId? FindHoldOut(
+        ModelVersionSnapshot version,
+        DatasetVersionId? dataset
+    ) =>
+        version.Lineage is { Config: null } or { Dataset: null }
+        && dataset?.Name != version.Lineage.Dataset?.Name
+            ? dataset
+            : null;
 
     private async Task<string?> ComputeAsync(
         string promotion,
