@@ -8,6 +8,7 @@ public sealed record FeatureViewNote
     /// <summary>
     /// The reason code. These codes report unusable data: <c>missing_key</c>, <c>missing_time</c>, <c>expression_failed</c>, <c>unreadable_value</c>.
     /// These codes are only informational: <c>corrected</c>, <c>same_time</c>, <c>duplicate_key</c>.
+    /// The code <c>available_at_event_time</c> warns that late events can leak into training rows.
     /// </summary>
     [Id(0)]
     public required string Reason { get; init; }

@@ -30,6 +30,13 @@ public static class FeatureViewNotes
         ArgumentNullException.ThrowIfNull(file);
         FeatureViewNote[] notes =
         [
+            new FeatureViewNote
+            {
+                Reason = "available_at_event_time",
+                Count = plan.IsAvailableAtEventTime ? file.Events : 0,
+                Text =
+                    $"Possible leakage: 'available_at' is the event time column '{plan.Time?.Name}'. An event that arrives late counts as available since its event time, so point-in-time joins add it to training rows whose predictions could not have used it. If events can arrive late, set 'available_at' to a column that records when each row arrived.",
+            },
             Rows(
                 MissingKey,
                 skipped.WithoutKey,

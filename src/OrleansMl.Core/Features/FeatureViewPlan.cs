@@ -17,6 +17,9 @@ public sealed record FeatureViewPlan
     /// <summary>From when they were known; null: at once.</summary>
     public DatasetColumn? Known { get; init; }
 
+    /// <summary>Whether <c>available_at</c> names the event time column, so that late events cannot be recognized.</summary>
+    public bool IsAvailableAtEventTime { get; init; }
+
     /// <summary>Whether the table receives a topic's events.</summary>
     public bool HasTopic { get; init; }
 
@@ -140,6 +143,10 @@ public sealed record FeatureViewPlan
             Keys = keys,
             Time = time,
             Known = known,
+            IsAvailableAtEventTime =
+                view.Known is not null
+                && view.Known == time?.Name
+                && (view.Topic is null || view.Known != FeatureColumns.Published),
             HasTopic = view.Topic is not null,
             Identity = identity,
             // An expression may name any column that rows of SQL have.

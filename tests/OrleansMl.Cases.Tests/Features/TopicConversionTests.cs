@@ -94,6 +94,7 @@ public sealed class TopicConversionTests(CasesSilo silo) : FeatureCases(silo)
             outputs,
             output =>
             {
+                Assert.Contains("'available_at' is the event time column 'day'", output);
                 Assert.Contains("1 row skipped: the key ('meter') is empty", output);
                 Assert.Contains("1 row skipped: the event time ('day') is empty", output);
                 Assert.Contains("1 row skipped: an expression failed", output);
