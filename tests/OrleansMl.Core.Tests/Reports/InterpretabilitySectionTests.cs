@@ -99,6 +99,25 @@ public sealed class InterpretabilitySectionTests
             (row % 40 == 0 ? row : 0, row % 7, 0, 0);
     }
 
+    [Fact]
+    public void Partial_dependence_on_a_small_budget_keeps_its_rows_and_states_its_sampling_error()
+    {
+        var (context, _) = Write((a, b, _) => a + (2 * b), noise: 1);
+        var writer = new SectionWriter("interpretability");
+
+        new InterpretabilitySection([]).Write(context with { PredictionBudget = 16_384 }, writer);
+
+        var section = writer.Build();
+        var description = section.Charts.Single(chart => chart.XLabel == "b").Description;
+        Assert.Contains("over 102 of the", description, StringComparison.Ordinal);
+        Assert.Contains("sampling error is up to ±", description, StringComparison.Ordinal);
+
+        // With b fixed, the prediction varies like the uniform column a.
+        var exported = section.Data.Single(table => table.Name == "partial_dependence").Rows;
+        var margin = exported.First(row => row[0].Text == "b")[5].Number!.Value;
+        Assert.Equal(1.96 * Math.Sqrt((1 - 0.102) / 12 / 102), margin, 0.01);
+    }
+
     private static (ReportContext, SectionWriter) Write(
         Func<double, double, double, double> formula,
         double noise

@@ -43,7 +43,9 @@ public sealed class InterpretabilitySection(IEnumerable<IScoreLayerReader> reade
         var importance = new FeatureImportance(context, sample, shap.MeanAbsolute());
         importance.Write(section);
         summary.AddBeeswarm(section, importance.Ranking);
-        PartialDependence.Write(context, sample, importance.Ranking, element, section);
+        // Exact SHAP values need no predictions, which leaves more for partial dependence.
+        var budget = context.PredictionBudget / (shap.Method == ShapValues.Sampled ? 4 : 2);
+        PartialDependence.Write(context, sample, importance.Ranking, element, budget, section);
     }
 
     private (ShapProblem Problem, ShapValues Values)? Explain(

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Interpretability;
+using OrleansMl.Core.Reports.Rendering;
 
 namespace OrleansMl.Core.Reports.Interpretability;
 
@@ -9,21 +10,30 @@ internal static class PartialDependence
     private const int MaxCategories = 10;
     private const int MaxClasses = 5;
     private const int MaxLabelLength = 40;
+    private const int MinPoints = 6;
+    private const int EnoughRows = 100;
 
     public static void Write(
         ReportContext context,
         ExplainedSample sample,
         IReadOnlyList<int> ranking,
         int? element,
+        int budget,
         SectionWriter section
     )
     {
-        var (charts, points, wantedRows) = context.IsFull ? (12, 20, 500) : (4, 12, 100);
-        var rows = Math.Clamp(
-            context.PredictionBudget / 10 / (charts * points),
-            1,
-            Math.Min(Math.Min(wantedRows, sample.BatchRows), sample.Rows.Count)
+        var (charts, maxPoints, wantedRows) = context.IsFull ? (12, 20, 500) : (4, 12, 300);
+        var maxRows = Math.Min(Math.Min(wantedRows, sample.BatchRows), sample.Rows.Count);
+        // Too few rows shift the whole curve, so a small budget reduces the grid first.
+        var points = Math.Clamp(
+            budget / (charts * Math.Clamp(maxRows, 1, EnoughRows)),
+            MinPoints,
+            maxPoints
         );
+        var rows = Math.Clamp(budget / (charts * points), 1, maxRows);
+        var total = context.Evaluated.Count;
+        var averaged =
+            rows < total ? $"{rows:N0} of the {total:N0} evaluated rows" : $"all {rows:N0} rows";
         var grids = ranking
             .Select(feature => (Feature: feature, Grid: GridOf(sample.Table, feature, points)))
             .Where(each => each.Grid.Length > 1)
@@ -32,13 +42,22 @@ internal static class PartialDependence
         List<IReadOnlyList<ReportCell>> exported = [];
         foreach (var (rank, (feature, grid)) in grids.Index())
         {
-            var means = Array.ConvertAll(grid, source => MeanWith(sample, rows, feature, source));
+            var means = Array.ConvertAll(
+                grid,
+                source => MeanWith(sample, rows, total, feature, source)
+            );
+            var margin = ElementsOf(sample, element)
+                .Max(each => means.Max(mean => mean[each].Margin));
+            var error =
+                margin > 0
+                    ? $" The sampling error is up to ±{ReportFormat.Short(margin)} (95%)."
+                    : "";
             section.Add(
                 Draw(context, sample, feature, grid) with
                 {
                     Name = $"partial_dependence_{rank + 1}",
                     Description =
-                        $"The mean prediction over {rows:N0} rows when this feature is set to the plotted value in every row.",
+                        $"The mean prediction over {averaged} when this feature is set to the plotted value in every row.{error}",
                     Series =
                     [
                         .. ElementsOf(sample, element)
@@ -48,7 +67,7 @@ internal static class PartialDependence
                                 X = HasLabels(sample.Table.Features[feature])
                                     ? []
                                     : [.. grid.Select(row => sample.Table.Number(feature, row))],
-                                Y = [.. means.Select(mean => mean[each])],
+                                Y = [.. means.Select(mean => mean[each].Mean)],
                             }),
                     ],
                 }
@@ -61,8 +80,9 @@ internal static class PartialDependence
                         sample.Names[feature],
                         ValueOf(sample.Table, feature, source),
                         context.Classes.ElementAtOrDefault(each),
-                        means[point][each],
+                        means[point][each].Mean,
                         (double)rows,
+                        means[point][each].Margin,
                     ]);
             }
         }
@@ -74,12 +94,20 @@ internal static class PartialDependence
             {
                 Name = "partial_dependence",
                 Title = "Partial dependence",
-                Columns = ["feature", "value", "explained_class", "mean_prediction", "rows"],
+                Columns =
+                [
+                    "feature",
+                    "value",
+                    "explained_class",
+                    "mean_prediction",
+                    "rows",
+                    "margin",
+                ],
                 Rows = exported,
             }
         );
         section.AddNote(
-            $"Partial dependence is averaged over {rows:N0} rows. It is plotted in the console and with --html, and --export writes it to partial_dependence.csv."
+            $"Partial dependence is averaged over {averaged}. It is plotted in the console and with --html, and --export writes it to partial_dependence.csv."
         );
     }
 
@@ -128,12 +156,29 @@ internal static class PartialDependence
     private static IEnumerable<int> Quantiles(int[] sorted, int count) =>
         Enumerable.Range(0, count).Select(i => sorted[(int)((i + 0.5) / count * sorted.Length)]);
 
-    private static double[] MeanWith(ExplainedSample sample, int rows, int feature, int source)
+    /// <summary>Returns each output's mean, with its 95% margin as an estimate of the mean over all <paramref name="total"/> rows; NaN for a sample of one row.</summary>
+    private static (double Mean, double Margin)[] MeanWith(
+        ExplainedSample sample,
+        int rows,
+        int total,
+        int feature,
+        int source
+    )
     {
         var outputs = sample.Predict(
             sample.Table.Compose(rows, (row, each) => each == feature ? source : row)
         );
-        return [.. outputs[0].Select((_, element) => outputs.Average(row => row[element]))];
+        return [.. Enumerable.Range(0, outputs[0].Length).Select(Estimate)];
+
+        (double Mean, double Margin) Estimate(int element)
+        {
+            var mean = outputs.Average(row => row[element]);
+            if (rows >= total)
+                return (mean, 0);
+
+            var variance = outputs.Sum(row => Math.Pow(row[element] - mean, 2)) / (rows - 1);
+            return (mean, 1.96 * Math.Sqrt(variance / rows * (total - rows) / total));
+        }
     }
 
     /// <summary>Returns the explained class, or else the most frequently predicted ones.</summary>
