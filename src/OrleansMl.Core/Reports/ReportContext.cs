@@ -56,6 +56,9 @@ public sealed record ReportContext
     /// <summary>The model's classes in the order of its probabilities, then any labels that only the rows have. Empty for a regression.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 
+    /// <summary>The number of <see cref="Classes"/> that the reported output declares; 0 for a regression, or a classifier that declares none.</summary>
+    public int ModelClassCount { get; init; }
+
     /// <summary>Whether the model predicts classes.</summary>
     public bool IsClassification => Classes.Count > 0;
 

@@ -47,6 +47,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             Output = data.Target.Output,
             Label = data.Target.Truth.Name,
             Classes = classes,
+            ModelClassCount = reader.ModelClassCount,
             PositiveClass = classes.Count == 2 ? FindPositiveClass() : null,
             Quantile = data.Target.Quantile,
             Evaluated = evaluated.Rows,

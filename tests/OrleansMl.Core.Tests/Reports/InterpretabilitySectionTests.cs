@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Interpretability;
 using OrleansMl.Updates.Numbers;
@@ -118,6 +119,21 @@ public sealed class InterpretabilitySectionTests
         Assert.Equal(1.96 * Math.Sqrt((1 - 0.102) / 12 / 102), margin, 0.01);
     }
 
+    [Fact]
+    public void The_reported_outputs_classes_are_explained_even_if_one_is_never_predicted()
+    {
+        var rows = ExplainedModel.Rows(0, 20, row => (row, 0, 0, 0));
+        var model = new ExplainedModel((_, _, _) => 0);
+        var context = model.Context(rows, rows) with
+        {
+            Model = new FirstOfFourClasses(model),
+            Classes = ["low", "mid", "high", "typo"],
+            ModelClassCount = 3,
+        };
+
+        Assert.Equal(3, new ExplainedSample(context).Served[0].Length);
+    }
+
     private static (ReportContext, SectionWriter) Write(
         Func<double, double, double, double> formula,
         double noise
@@ -137,5 +153,18 @@ public sealed class InterpretabilitySectionTests
             var (a, b, c) = (random.NextDouble(), random.NextDouble(), random.NextDouble());
             return (a, b, c, formula(a, b, c) + (noise * (random.NextDouble() - 0.5)));
         }
+    }
+
+    private sealed class FirstOfFourClasses(ExplainedModel zero) : IReportModel
+    {
+        public IReadOnlyList<InferenceTensor> Encode(ReportRows rows) => zero.Encode(rows);
+
+        public ReportPredictions Predict(ReportRows rows) => Predict(Encode(rows));
+
+        public ReportPredictions Predict(IReadOnlyList<InferenceTensor> inputs) =>
+            zero.Predict(inputs) with
+            {
+                ClassCount = 4,
+            };
     }
 }

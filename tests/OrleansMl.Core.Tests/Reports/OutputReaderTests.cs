@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
@@ -75,6 +77,55 @@ public sealed class OutputReaderTests
         Assert.Equal(kept, samples[0].Count);
         Assert.Equal(40 - kept, stray?.Rows ?? 0);
         Assert.Equal(classes, reader.Read([Scores(2, 0.5f, 0.5f)]).Probabilities!.Length);
+    }
+
+    [Fact]
+    public void A_second_category_output_never_gets_the_classes_of_the_first()
+    {
+        string[] names = ["first_probabilities", "second_probabilities"];
+        var version = new ModelVersionSnapshot
+        {
+            Id = new ModelVersionId("m", 1),
+            Onnx = default,
+            Lineage = new ModelLineage { Config = "model: m" },
+            Signature = new ModelSignature
+            {
+                Inputs = [],
+                Outputs =
+                [
+                    .. names.Select(name => new TensorSignature
+                    {
+                        Name = name,
+                        Datatype = "FP32",
+                        Shape = [-1, 2],
+                    }),
+                ],
+                ClassLabels = ["high", "low"],
+            },
+        };
+        var evaluation = new Evaluation
+        {
+            Split = "train",
+            Examples = 1,
+            Metrics = new Dictionary<string, double>(),
+            Outputs = new Dictionary<string, OutputSummary>
+            {
+                ["second"] = new() { Classes = ["low", "mid"] },
+            },
+        };
+
+        Assert.Equal(["high", "low"], ClassesOf(version, "first"));
+        Assert.Equal(
+            ["low", "mid"],
+            ClassesOf(version with { Evaluations = [evaluation] }, "second")
+        );
+        Assert.Throws<InvalidInputException>(() => ClassesOf(version, "second"));
+
+        static IReadOnlyList<string> ClassesOf(ModelVersionSnapshot model, string output)
+        {
+            var truth = new DatasetColumn { Name = output, Kind = ColumnKind.Text };
+            return new OutputReader(model, new ReportTarget(output, truth, null, [])).Classes;
+        }
     }
 
     private static OutputReader Reader(ColumnKind truth, string[] classes, int width)

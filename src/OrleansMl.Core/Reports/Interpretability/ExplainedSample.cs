@@ -98,7 +98,7 @@ internal sealed class ExplainedSample
     /// <summary>Counts the model's own classes, without labels that only the rows have.</summary>
     private int WidthOf(ReportPredictions predictions)
     {
-        var known = Math.Max(2, _context.Version.Signature.ClassLabels.Count);
+        var known = Math.Max(2, _context.ModelClassCount);
         var width = predictions.ClassCount;
         while (
             width > known

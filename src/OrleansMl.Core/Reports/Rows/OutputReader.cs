@@ -31,7 +31,15 @@ internal sealed class OutputReader
         var trained = TrainedOutputs.Find(version, target.Output);
         (_label, _scores, var classes) = version.Lineage.Config is null
             ? FindImported(target)
-            : FindTrained(target.Output, trained?.Classes);
+            : FindTrained(
+                target.Output,
+                TrainedOutputs.ClassesOf(version, $"{target.Output}_probabilities")
+            );
+        if (version.Lineage.Config is not null && _label is not null && classes.Count == 0)
+            throw new InvalidInputException(
+                $"label: {version.Id} does not record the classes of its output '{target.Output}'. Report on the model's first category output, or train the model again."
+            );
+
         foreach (var name in classes)
             IndexOf(name);
 
@@ -121,15 +129,11 @@ internal sealed class OutputReader
 
     private (string? Label, string? Scores, IReadOnlyList<string> Classes) FindTrained(
         string output,
-        IReadOnlyList<string>? classes
+        IReadOnlyList<string> classes
     )
     {
         if (_signature.Outputs.Any(each => each.Name == $"{output}_probabilities"))
-            return (
-                output,
-                $"{output}_probabilities",
-                classes is { Count: > 0 } ? classes : _signature.ClassLabels
-            );
+            return (output, $"{output}_probabilities", classes);
         return _signature.Outputs.Any(each => each.Name == $"{output}_probability")
             ? (output, $"{output}_probability", ["false", "true"])
             : (null, output, []);

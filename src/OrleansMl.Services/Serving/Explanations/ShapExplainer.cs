@@ -10,6 +10,7 @@ using OrleansMl.Core.Interpretability.Scores;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Services.Serving.Explanations;
 
@@ -93,7 +94,7 @@ public sealed class ShapExplainer(
         try
         {
             return await Task.Factory.StartNew(
-                () => Compute(job, file?.Path),
+                () => Compute(job, record, file?.Path),
                 job.Stop,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
@@ -105,7 +106,7 @@ public sealed class ShapExplainer(
         }
     }
 
-    private ShapResponse Compute(Job job, string? path)
+    private ShapResponse Compute(Job job, ModelVersionSnapshot? record, string? path)
     {
         int[] all = [.. Enumerable.Range(0, job.Table.Rows)];
         var batchRows = job.Signature.Inputs.All(input => input.Shape is [-1, ..])
@@ -115,7 +116,7 @@ public sealed class ShapExplainer(
         [
             .. all.Chunk(batchRows).SelectMany(rows => Predict(job, job.Table.Take(rows))),
         ];
-        var classes = ClassesOf(job, served[0].Length);
+        var classes = ClassesOf(job, record, served[0].Length);
         var problem = new ShapProblem(
             job.Table,
             all[..job.Count],
@@ -214,10 +215,17 @@ public sealed class ShapExplainer(
         || job.Output.Contains("probabilit", StringComparison.Ordinal);
 
     /// <summary>Names the elements of the output. The signature has the labels of the first output with classes only.</summary>
-    private static List<string> ClassesOf(Job job, int width)
+    private static List<string> ClassesOf(Job job, ModelVersionSnapshot? record, int width)
     {
         if (width == 1)
             return job.Output.EndsWith("_probability", StringComparison.Ordinal) ? ["true"] : [];
+
+        if (record is not null)
+        {
+            var trained = TrainedOutputs.ClassesOf(record, job.Output);
+            if (trained.Count == width)
+                return [.. trained];
+        }
 
         var first = job.Signature.Outputs.FirstOrDefault(output => output.Shape is [_, > 1]);
         return job.Signature.ClassLabels.Count == width && (first?.Name ?? job.Output) == job.Output
