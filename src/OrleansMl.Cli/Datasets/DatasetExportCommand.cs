@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
 
@@ -70,7 +71,7 @@ internal static class DatasetExportCommand
                     rows,
                     bytes,
                 },
-                $"{path}: {TextFormat.Count(rows)} rows of {manifest.Id}, {TextFormat.Bytes(bytes)}"
+                $"{path}: {Plurals.Count(rows, "row")} of {manifest.Id}, {TextFormat.Bytes(bytes)}"
             );
         });
     }

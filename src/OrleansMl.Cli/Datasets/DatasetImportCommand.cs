@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
 
@@ -109,8 +110,8 @@ internal static class DatasetImportCommand
             {
                 session.Line(
                     manifest.Policy is not null
-                        ? $"{manifest.Id}: private, {manifest.Schema.Count} columns"
-                        : $"{manifest.Id}: {TextFormat.Count(manifest.Rows)} rows ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {manifest.Schema.Count} columns, {TextFormat.Bytes(manifest.Bytes)}"
+                        ? $"{manifest.Id}: private, {Plurals.Count(manifest.Schema.Count, "column")}"
+                        : $"{manifest.Id}: {Plurals.Count(manifest.Rows, "row")} ({string.Join(", ", manifest.Statistics.Select(s => $"{s.Split} {TextFormat.Count(s.Rows)}"))}), {Plurals.Count(manifest.Schema.Count, "column")}, {TextFormat.Bytes(manifest.Bytes)}"
                 );
                 foreach (var decision in manifest.Reading)
                     session.Line(decision);

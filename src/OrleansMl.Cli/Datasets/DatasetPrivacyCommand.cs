@@ -3,6 +3,7 @@ using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
 
 namespace OrleansMl.Cli.Datasets;
@@ -146,7 +147,7 @@ internal static class DatasetPrivacyCommand
         );
         if (privacy.IsPrivate && policy.Rows is { } rows)
             session.Line(
-                $"public: the schema, about {TextFormat.Count(rows)} training rows, and the declarations of {policy.Columns.Count} columns"
+                $"public: the schema, about {TextFormat.Count(rows)} training rows, and the declarations of {Plurals.Count(policy.Columns.Count, "column")}"
             );
         if (privacy.Charges.Count == 0)
             return;

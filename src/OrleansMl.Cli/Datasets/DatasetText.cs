@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Datasets;
 
@@ -67,7 +68,7 @@ internal static class DatasetText
             _ => "passed",
         };
         session.Line(
-            $"{report.Dataset}: {TextFormat.Count(report.Rows)} rows checked{(report.Against is { } against ? $" against {against}" : "")}: {outcome}"
+            $"{report.Dataset}: {Plurals.Count(report.Rows, "row")} checked{(report.Against is { } against ? $" against {against}" : "")}: {outcome}"
         );
         foreach (var anomaly in report.Anomalies)
         {

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Features;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Features;
 
@@ -38,7 +39,7 @@ internal static class FeatureText
             : $", newest event {TextFormat.Time(published.Newest)}";
         if (published.Dataset.Length > 0)
             session.Line(
-                $"served from {published.Dataset}: {TextFormat.Count(published.Keys)} keys, {TextFormat.Count(published.Rows)} rows{newest}; snapshot {published.Snapshot}"
+                $"served from {published.Dataset}: {Plurals.Count(published.Keys, "key")}, {Plurals.Count(published.Rows, "row")}{newest}; snapshot {published.Snapshot}"
             );
         foreach (var note in published.Notes ?? [])
             session.Line($"note: {note.Text}");

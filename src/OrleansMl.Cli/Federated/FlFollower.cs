@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Cli.Training;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Operations;
 using Spectre.Console;
 
 namespace OrleansMl.Cli.Federated;
@@ -114,7 +115,7 @@ internal static class FlFollower
             return;
         }
         session.Line(
-            $"job {job.Spec.Name} succeeded after {job.SucceededRounds ?? job.LastRound?.Round ?? job.Round} rounds: model {(job.LastRound is { Version: not null } last ? FlText.Versions(last) : job.Version)}"
+            $"job {job.Spec.Name} succeeded after {Plurals.Count(job.SucceededRounds ?? job.LastRound?.Round ?? job.Round, "round")}: model {(job.LastRound is { Version: not null } last ? FlText.Versions(last) : job.Version)}"
         );
         if (job.Error is not null)
             session.Line($"stop reason: {job.Error}");

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Watching;
 
 namespace OrleansMl.Cli.Models;
@@ -44,7 +45,7 @@ internal static class ModelWatchCommands
         {
             var total = version.Total;
             session.Line(
-                $"{watch.Model}@{version.Version}{(version.Aliases.Count == 0 ? "" : $" ({string.Join(", ", version.Aliases)})")}: {total.Rows} rows in {total.Calls} requests since {TextFormat.Time(total.From)}, reference data: {version.Reference?.ToString() ?? "none"}"
+                $"{watch.Model}@{version.Version}{(version.Aliases.Count == 0 ? "" : $" ({string.Join(", ", version.Aliases)})")}: {Plurals.Count(total.Rows, "row")} in {Plurals.Count(total.Calls, "request")} since {TextFormat.Time(total.From)}, reference data: {version.Reference?.ToString() ?? "none"}"
             );
             session.Table(
                 total.Features,

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Operations;
 
@@ -57,7 +58,7 @@ internal static class StatusCommand
                     session.Line(line);
                 var runs = string.Join(", ", status.Runs.Select(r => $"{r.Value} {r.Key}"));
                 session.Line(
-                    $"queue {status.Pool.Queue.Count} of {status.Pool.QueueLimit}; runs: {(runs.Length == 0 ? "none" : runs)}; {status.Datasets} datasets, {status.Models} models, {status.ModelVersions} versions"
+                    $"queue {status.Pool.Queue.Count} of {status.Pool.QueueLimit}; runs: {(runs.Length == 0 ? "none" : runs)}; {Plurals.Count(status.Datasets, "dataset")}, {Plurals.Count(status.Models, "model")}, {Plurals.Count(status.ModelVersions, "version")}"
                 );
             }
         );

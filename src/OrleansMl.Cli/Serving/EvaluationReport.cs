@@ -2,6 +2,7 @@ using OrleansMl.Cli.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Metrics;
 
@@ -192,11 +193,11 @@ internal sealed class EvaluationReport
             session.Line($"note: {unseen}");
         if (_source.Unanswered > 0)
             session.Line(
-                $"note: {_source.Unanswered} rows have no prediction; first error: {_source.FirstReason}"
+                $"note: {Plurals.Count(_source.Unanswered, "row has", "rows have")} no prediction; first error: {_source.FirstReason}"
             );
         if (_tally.WithoutTruth > 0)
             session.Line(
-                $"note: {_tally.WithoutTruth} rows were skipped because they have no ground truth"
+                $"note: {Plurals.Count(_tally.WithoutTruth, "row was skipped because it has", "rows were skipped because they have")} no ground truth"
             );
     }
 

@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Serving;
 internal static class JobText
 {
     public static string Line(InferenceJobSnapshot job) =>
-        $"job {job.Id} {PhaseText.WithVerb(job.Phase)}, {TextFormat.Count(job.RowsDone)} of {TextFormat.Count(job.Spec.Rows)} rows"
+        $"job {job.Id} {PhaseText.WithVerb(job.Phase)}, {TextFormat.Count(job.RowsDone)} of {Plurals.Count(job.Spec.Rows, "row")}"
         + (job.RowsPerSecond > 0 ? $", {TextFormat.Count((long)job.RowsPerSecond)} rows/s" : "")
         + (job.CancelRequested ? ", cancellation requested" : "")
         + (job.Error is null ? "" : $": {job.Error}");

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Training;
 
@@ -20,7 +21,7 @@ internal static class CheckText
                 .Concat(check.Outputs.Select(f => Row("output", f)))
         );
         if (check.Inputs.Count > MostFeatures)
-            session.Line($"and {check.Inputs.Count - MostFeatures} more inputs");
+            session.Line($"and {Plurals.Count(check.Inputs.Count - MostFeatures, "more input")}");
         session.Line(
             $"network: {TextFormat.Count(check.Inputs.Sum(f => (long)f.Width))} input values, {TextFormat.Count(check.Outputs.Sum(f => (long)f.Width))} output values, {TextFormat.Count(check.Parameters)} trainable parameters"
         );

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Search;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Cli.Training;
@@ -50,7 +51,7 @@ internal static class EvaluationText
         );
         if (metrics.Count > MostMetrics)
             session.Line(
-                $"{metrics.Count - MostMetrics} more metrics are in the output of --json."
+                $"{Plurals.Count(metrics.Count - MostMetrics, "more metric is", "more metrics are")} in the output of --json."
             );
         ShowMethod(session, MetricIntervals.MethodOf(evaluations));
     }

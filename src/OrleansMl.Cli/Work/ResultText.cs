@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Cli.Work;
@@ -103,7 +104,7 @@ internal static class ResultText
             session.Line($"warning: {warning}");
         if (comparison.Unanswered > 0)
             session.Line(
-                $"{TextFormat.Count(comparison.Unanswered)} rows were excluded because only {comparison.Against} could score them"
+                $"{Plurals.Count(comparison.Unanswered, "row was", "rows were")} excluded because only {comparison.Against} could score {(comparison.Unanswered == 1 ? "it" : "them")}"
             );
     }
 

@@ -169,7 +169,7 @@ internal sealed class WorkloadReader(
             {
                 Fraction = Divide(job.RowsDone, job.Rows),
                 Detail =
-                    $"{DisplayFormat.Count(job.RowsDone)} of {DisplayFormat.Count(job.Rows)} rows",
+                    $"{DisplayFormat.Count(job.RowsDone)} of {Plurals.Count(job.Rows, "row")}",
             };
     }
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Comparing;
 
@@ -24,7 +25,7 @@ public static class Promotions
         if (comparison.Unanswered > 0)
             return (
                 false,
-                $"{comparison.Model} returned no prediction for {comparison.Unanswered} rows that {other} can predict"
+                $"{comparison.Model} returned no prediction for {Plurals.Count(comparison.Unanswered, "row")} that {other} can predict"
             );
         var failed = Failed(comparison.Slices, demand);
         var basis = comparison.HasFunctionLabels
@@ -55,7 +56,7 @@ public static class Promotions
 
     private static string Describe(IReadOnlyList<SliceScore> slices) =>
         string.Join("; ", slices.Take(MostTold).Select(Describe))
-        + (slices.Count > MostTold ? $"; and {slices.Count - MostTold} more slices" : "");
+        + (slices.Count > MostTold ? $"; and {Plurals.Count(slices.Count - MostTold, "more slice")}" : "");
 
     private static string Describe(SliceScore slice)
     {

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Operations;
+
 namespace OrleansMl.Core.Documents;
 
 /// <summary>What one reading of a document finds out: errors, and where each key stands.</summary>
@@ -73,7 +75,7 @@ internal class DocumentReading(
                     last.Line,
                     last.Column,
                     "",
-                    $"and {_unlisted} more errors that are not listed."
+                    $"and {Plurals.Count(_unlisted, "more error that is", "more errors that are")} not listed."
                 )
             );
         }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Screening;
@@ -20,7 +21,7 @@ public static class ScreeningNotes
         List<string> notes = [];
         if (plan.Dataset.Rows > labels.Length)
             notes.Add(
-                $"{plan.Dataset.Rows - labels.Length:N0} rows have no label and were not ranked."
+                $"{Plurals.Count(plan.Dataset.Rows - labels.Length, "row has no label and was", "rows have no label and were")} not ranked."
             );
         if (!model.Inputs.Any(input => input.Transform is ImageTransform))
             notes.Add("Backdoors were not searched for, because the search covers only images.");

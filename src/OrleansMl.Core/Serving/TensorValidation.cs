@@ -6,6 +6,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Serving;
 
@@ -230,7 +231,7 @@ public static class TensorValidation
             )
                 throw Error(
                     model,
-                    $"inputs have different batch sizes: '{first.Name}' has {first.Shape[0]} rows, '{tensor.Name}' has {tensor.Shape[0]}."
+                    $"inputs have different batch sizes: '{first.Name}' has {Plurals.Count(first.Shape[0], "row")}, '{tensor.Name}' has {tensor.Shape[0]}."
                 );
         }
     }

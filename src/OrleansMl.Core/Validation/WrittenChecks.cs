@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Validation;
 
@@ -39,7 +40,7 @@ internal sealed class WrittenChecks(
                 yield return Report(
                     AnomalyKind.Condition,
                     null,
-                    $"{broken.Count:#,0} rows violate the condition '{condition}'",
+                    $"{Plurals.Count(broken.Count, "row violates", "rows violate")} the condition '{condition}'",
                     broken
                 );
         }
@@ -72,7 +73,7 @@ internal sealed class WrittenChecks(
             var values = found
                 .UnlistedValues.OrderByDescending(value => value.Value)
                 .Take(MostNamed)
-                .Select(value => $"'{value.Key}' {value.Value:#,0} times");
+                .Select(value => $"'{value.Key}' {Plurals.Count(value.Value, "time")}");
             yield return Report(
                 AnomalyKind.UnknownValues,
                 name,

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -108,7 +109,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 ? []
                 : (string[])
                     [
-                        $"{_gone:N0} events were skipped because topic {_config.Topic} deleted them before training reached them. Increase the topic's retention.",
+                        $"{Plurals.Count(_gone, "event was", "events were")} skipped because topic {_config.Topic} deleted {(_gone == 1 ? "it before training reached it" : "them before training reached them")}. Increase the topic's retention.",
                     ],
             .. _unread == 0
                 ? []

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Labeling;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Labeling;
 
@@ -29,7 +30,7 @@ internal static class VoteNotes
             yield return $"Votes on earlier rows were cached; {partial.ComputedRows:N0} of {rows:N0} rows were new.";
 
         foreach (var function in votes.Where(function => function.FailedRows > 0))
-            yield return $"Function '{function.Function.Name}' abstains on {function.FailedRows:N0} rows that its model could not score. Run 'oml batch' with that model to see why.";
+            yield return $"Function '{function.Function.Name}' abstains on {Plurals.Count(function.FailedRows, "row")} that its model could not score. Run 'oml batch' with that model to see why.";
 
         var silent = votes
             .Where(function => !function.Votes.AsSpan().ContainsAnyExcept(LabelClasses.None))

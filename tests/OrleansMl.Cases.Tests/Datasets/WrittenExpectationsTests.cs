@@ -40,10 +40,10 @@ public sealed class WrittenExpectationsTests(CasesSilo silo)
         "{ min_rows: 3, columns: { size: { ignore_drift: true } } }",
         "expected at least 3 rows, got 2"
     )]
-    [InlineData("numbers", "columns: { size: { values: ['1', '2', '90'] } }", "'91' 1 times")]
+    [InlineData("numbers", "columns: { size: { values: ['1', '2', '90'] } }", "'91' 1 time")]
     [InlineData("unique", "columns: { id: { unique: true } }", "'id' is expected to be unique")]
     [InlineData("missing", "columns: { note: { missing: 0.1 } }", "expected at most 10 %")]
-    [InlineData("condition", "conditions: [id > 5]", "1 rows violate the condition 'id > 5'")]
+    [InlineData("condition", "conditions: [id > 5]", "1 row violates the condition 'id > 5'")]
     public async Task Earlier_rows_do_not_excuse_a_violation(
         string name,
         string expectations,

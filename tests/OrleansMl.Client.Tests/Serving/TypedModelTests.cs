@@ -219,7 +219,7 @@ public sealed class TypedModelTests
         var error = await Assert.ThrowsAsync<InvalidInputException>(() =>
             model.InferAsync([new Vector([1, 2]), new Vector([1, 2])], Token)
         );
-        Assert.Contains("requires exactly 1 rows per request", error.Message);
+        Assert.Contains("requires exactly 1 row per request", error.Message);
     }
 
     [Fact]

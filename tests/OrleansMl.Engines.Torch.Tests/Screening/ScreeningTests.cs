@@ -98,7 +98,7 @@ public sealed class ScreeningTests : IDisposable
                 )
         );
         Assert.InRange(result.Mislabeled, wrong.Length, 2 * wrong.Length);
-        Assert.Contains("1 rows have no label and were not ranked.", result.Notes);
+        Assert.Contains("1 row has no label and was not ranked.", result.Notes);
 
         var removed = JsonSerializer.Deserialize<int[]>(
             File.ReadAllText(Path.Combine(folder, ScreeningJob.RemovedFile))

@@ -2,6 +2,7 @@ using System.Text;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Labeling.Manual;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Labeling.Manual;
 
@@ -30,7 +31,7 @@ internal static class QueueOutput
             queue,
             () =>
             {
-                session.Line($"{path}: {queue.Rows.Count} rows");
+                session.Line($"{path}: {Plurals.Count(queue.Rows.Count, "row")}");
                 ManualLabelText.Notes(session, queue.Notes);
             }
         );

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets.PersonalData;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Datasets.PersonalData;
 
@@ -42,7 +43,7 @@ public static class PersonalDataNotes
     private static string List(IEnumerable<PersonalColumn> columns)
     {
         var all = columns.Select(Describe).ToList();
-        var more = all.Count > MostColumns ? $" and {all.Count - MostColumns} more columns" : "";
+        var more = all.Count > MostColumns ? $" and {Plurals.Count(all.Count - MostColumns, "more column")}" : "";
         return string.Join(", ", all.Take(MostColumns)) + more;
     }
 

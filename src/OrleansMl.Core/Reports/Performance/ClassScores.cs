@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Reports.Performance;
@@ -63,7 +64,7 @@ internal static class ClassScores
 
         var more =
             missed.Count > MaxNamedClasses
-                ? $" and {missed.Count - MaxNamedClasses} more classes"
+                ? $" and {Plurals.Count(missed.Count - MaxNamedClasses, "more class", "more classes")}"
                 : "";
         section.AddFinding(
             FindingSeverity.Warning,

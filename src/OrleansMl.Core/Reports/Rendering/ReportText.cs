@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Reports.Rendering;
 
@@ -101,7 +102,7 @@ public static class ReportText
         );
         if (table.Rows.Count > MaxRows)
             lines.Add(
-                $"… and {table.Rows.Count - MaxRows:N0} more rows in the HTML and JSON reports"
+                $"… and {Plurals.Count(table.Rows.Count - MaxRows, "more row")} in the HTML and JSON reports"
             );
 
         var heading =

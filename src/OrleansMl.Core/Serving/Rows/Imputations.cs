@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Serving.Rows;
 
@@ -55,7 +56,7 @@ public static partial class Imputations
             return null;
         var more =
             counts.Count > JobNotes.MaxNamed
-                ? $"; and {counts.Count - JobNotes.MaxNamed:N0} more columns"
+                ? $"; and {Plurals.Count(counts.Count - JobNotes.MaxNamed, "more column")}"
                 : "";
         return $"Missing values were imputed in columns that had none in training: {string.Join("; ", counts.Take(JobNotes.MaxNamed))}{more}.";
     }

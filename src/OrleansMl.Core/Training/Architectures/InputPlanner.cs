@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
 
@@ -263,7 +264,7 @@ internal static class InputPlanner
         return column.Reading.Refuse<bool>(
             canFill ? column.Path + ".preprocessing" : column.Path,
             canFill ? "missing" : "column",
-            $"'{column.Name}' has missing values in {column.Missing:N0} rows; {(canFill ? "choose an imputation strategy, or " : "")}import the dataset without those rows."
+            $"'{column.Name}' has missing values in {Plurals.Count(column.Missing, "row")}; {(canFill ? "choose an imputation strategy, or " : "")}import the dataset without those rows."
         );
     }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -57,5 +58,5 @@ internal static class PlanNotes
     private static string Join(List<string> names) =>
         names.Count <= MostNamed
             ? string.Join(", ", names)
-            : $"{string.Join(", ", names.Take(MostNamed))} and {names.Count - MostNamed} more columns";
+            : $"{string.Join(", ", names.Take(MostNamed))} and {Plurals.Count(names.Count - MostNamed, "more column")}";
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -39,7 +40,7 @@ internal static class TargetLeakageCheck
             last with
             {
                 Message =
-                    $"{last.Message} {warnings.Count - MaxWarnings:N0} more inputs with possible leakage are not listed.",
+                    $"{last.Message} {Plurals.Count(warnings.Count - MaxWarnings, "more input with possible leakage is", "more inputs with possible leakage are")} not listed.",
             },
         ];
     }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Data.Datasets.Tables.Cells;
 
 namespace OrleansMl.Data.Datasets.Tables;
@@ -37,7 +38,7 @@ internal sealed class TableImportSummary(
             shown = kept;
         var columns = shown.GroupBy(Kind).SelectMany(Columns).ToList();
         if (kept.Count > shown.Count)
-            columns.Add($"and {kept.Count - shown.Count} more columns");
+            columns.Add($"and {Plurals.Count(kept.Count - shown.Count, "more column")}");
         return
         [
             string.Join("; ", File()),

@@ -3,6 +3,7 @@ using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines.Conditions;
 
 namespace OrleansMl.Core.Serving.Pipelines.Operations;
@@ -36,7 +37,7 @@ internal static class NumberOperations
                     return ([], MemoryMarshal.AsBytes(indices.AsSpan()).ToArray());
                 if (width != labels.Count && rows > 0)
                     throw new InvalidInputException(
-                        $"The 'argmax' step has {labels.Count} labels, but its input has {width} columns; expected one label per column."
+                        $"The 'argmax' step has {labels.Count} labels, but its input has {Plurals.Count(width, "column")}; expected one label per column."
                     );
                 return ([], TensorValues.OfTexts(indices.Select(i => labels[(int)i])));
             }
@@ -88,7 +89,7 @@ internal static class NumberOperations
                     {
                         if (columns[i] >= width)
                             throw new InvalidInputException(
-                                $"The 'select' step asks for column index {columns[i]}, but its input '{inputs[0].Name}' has only {width} columns. Indexes start at 0."
+                                $"The 'select' step asks for column index {columns[i]}, but its input '{inputs[0].Name}' has only {Plurals.Count(width, "column")}. Indexes start at 0."
                             );
                         data.Slice(((row * width) + columns[i]) * size, size)
                             .CopyTo(selected.AsSpan(((row * columns.Count) + i) * size));
