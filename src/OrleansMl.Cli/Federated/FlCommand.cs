@@ -105,5 +105,10 @@ internal static class FlCommand
         command.Argument<string>("JOB", "The job's name.");
 
     private static void Told(CliSession session, FederatedJobSnapshot job) =>
-        session.Line(FlText.Status(job));
+        session.Line(Status(job));
+
+    /// <summary>The job's name and phase as a sentence.</summary>
+    internal static string Status(FederatedJobSnapshot job) =>
+        $"job {job.Spec.Name} {PhaseText.WithVerb(job.Phase)}"
+        + (job.PauseRequested && job.Phase == FederatedJobPhase.Running ? ", pause requested" : "");
 }

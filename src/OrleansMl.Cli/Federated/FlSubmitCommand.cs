@@ -42,7 +42,7 @@ internal static class FlSubmitCommand
                 () =>
                 {
                     session.Line(
-                        $"{FlText.Status(job)}, for model {job.Spec.Model.RegisterAs}"
+                        $"{FlCommand.Status(job)}, for model {job.Spec.Model.RegisterAs}"
                     );
                     session.Line($"watch it with: oml fl watch {job.Spec.Name}");
                 }

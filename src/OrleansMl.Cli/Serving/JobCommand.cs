@@ -2,6 +2,7 @@ using System.CommandLine;
 using OrleansMl.Cli.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -42,7 +43,7 @@ internal static class JobCommand
                     return told.Phase is InferenceJobPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
-                            $"job {job} cannot be cancelled: its phase is {told.Phase.ToString().ToLowerInvariant()}."
+                            $"job {job} cannot be cancelled: it {PhaseText.WithVerb(told.Phase)}."
                         );
                 },
                 (session, job) => session.Line(JobText.Line(job))
