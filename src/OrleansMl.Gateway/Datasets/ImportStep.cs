@@ -52,7 +52,7 @@ internal sealed class ImportStep(
             var there =
                 await GrainRetry.CallAsync(() => dataset.GetVersionAsync(null, stop), time, stop)
                 ?? throw new InvalidInputException(
-                    $"the dataset has no version yet, and no files were found to import. The step looked for: {string.Join(", ", ask.Files)}"
+                    $"dataset '{ask.Dataset}' has no version yet, and no files were found to import. The step looked for: {string.Join(", ", ask.Files)}"
                 );
             return new StepResult(Result(there, files: 0), IsCached: true)
             {

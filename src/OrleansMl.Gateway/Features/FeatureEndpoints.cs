@@ -183,7 +183,7 @@ internal static class FeatureEndpoints
             JsonValueKind.String => value.GetString(),
             JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
             _ => throw RequestException.Invalid(
-                $"Expected each key to be a string, a number or a boolean, got {value.ValueKind.ToString().ToLowerInvariant()}."
+                $"Expected each entity key to be a string, a number or a boolean, got {value.ValueKind.ToString().ToLowerInvariant()}."
             ),
         };
 

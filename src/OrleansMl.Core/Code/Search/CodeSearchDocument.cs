@@ -81,7 +81,7 @@ public sealed record CodeSearchDocument : IUsesResources
             ({ } script, null) => script,
             (null, { } notebook) => notebook,
             _ => throw new Contracts.InvalidInputException(
-                $"expected exactly one of the keys 'script' and 'notebook', got {(Script is null ? "neither" : "both")}."
+                $"A search over code needs exactly one of the keys 'script' and 'notebook', got {(Script is null ? "neither" : "both")}."
             ),
         };
 
