@@ -1,6 +1,5 @@
 using System.CommandLine;
 using OrleansMl.Client.Models;
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Models;
 
@@ -90,7 +89,7 @@ internal static class ModelFileCommands
                 && !session.Json
             )
                 session.Line(
-                    $"note: the model has no column names, so a table must have exactly its {Plurals.Count(width, "column")} in training order; to match them by name, import it with --columns"
+                    $"note: the model has no column names, so a table must have exactly its {width} columns in training order; to match them by name, import it with --columns"
                 );
         });
     }
