@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli;
@@ -18,6 +19,14 @@ internal static class TimeOptions
         Option<string?> option,
         DateTimeStyles zone
     ) => session.Get(option) is { } text ? Parse(option.Name, text, zone, session.Note) : null;
+
+    /// <summary>Returns a position in a topic, after checking a date in it for ambiguity.</summary>
+    public static string CheckPosition(this CliSession session, string name, string position)
+    {
+        if (!TopicPosition.TryParse(position, out _) && TimeInput.IsAmbiguous(position))
+            _ = Parse(name, position, DateTimeStyles.AssumeUniversal, session.Note);
+        return position;
+    }
 
     /// <summary>Parses the value of the option with this name.</summary>
     public static DateTimeOffset Parse(

@@ -11,6 +11,7 @@ public sealed class TimeOptionsTests
     [InlineData("audit", "--from", "01.10.2026 12:00")]
     [InlineData("audit", "--to", "12:00 01.10.2026")]
     [InlineData("feature read spend customer=7", "--at", "01.10.2026")]
+    [InlineData("topic read clicks", "--from", "01.10.2026")]
     public async Task A_date_whose_day_and_month_could_be_swapped_is_rejected(
         string command,
         string option,

@@ -83,7 +83,11 @@ internal static class SubscriptionCommand
         return command.Shows(
             session =>
                 client(session)
-                    .SeekAsync(session.Get(position), session.Get(recompute), session.Stopping),
+                    .SeekAsync(
+                        session.CheckPosition(position.Name, session.Get(position)),
+                        session.Get(recompute),
+                        session.Stopping
+                    ),
             GroupText.Show
         );
     }

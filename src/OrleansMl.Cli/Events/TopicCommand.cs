@@ -195,12 +195,13 @@ internal static class TopicCommand
         command.Examples("oml topic read clicks --from earliest --follow");
         return command.Runs(async session =>
         {
+            var start = session.CheckPosition(from.Name, session.Get(from));
             if (session.Get(follow))
             {
                 await foreach (
                     var e in session.Client.Topics.FollowAsync(
                         session.Get(topic),
-                        session.Get(from),
+                        start,
                         session.Stopping
                     )
                 )
@@ -209,7 +210,7 @@ internal static class TopicCommand
             }
             var page = await session.Client.Topics.ReadAsync(
                 session.Get(topic),
-                session.Get(from),
+                start,
                 session.Get(limit),
                 cancellationToken: session.Stopping
             );
