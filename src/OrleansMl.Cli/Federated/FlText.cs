@@ -21,7 +21,7 @@ internal static class FlText
             session.Note($"note: {note}");
     }
 
-    /// <summary>Writes a note to standard error if cohorts were resampled, which the reported ε ignores.</summary>
+    /// <summary>Writes a note to standard error if the quorum affects the reported ε.</summary>
     public static void NoteResampling(CliSession session, FederatedJobSnapshot job)
     {
         if (FederatedNotes.DescribeResampling(job) is { } note)

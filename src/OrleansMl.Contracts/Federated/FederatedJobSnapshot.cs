@@ -84,7 +84,7 @@ public sealed record FederatedJobSnapshot
     [Id(18)]
     public long BytesUp { get; init; }
 
-    /// <summary>The number of Poisson cohorts that were below the quorum and were sampled again. The reported ε does not account for them.</summary>
+    /// <summary>The number of Poisson cohorts that were below the quorum and were sampled again.</summary>
     [Id(19)]
     public int ResampledCohorts { get; init; }
 

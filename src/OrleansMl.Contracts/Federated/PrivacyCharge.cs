@@ -16,4 +16,8 @@ public sealed record PrivacyCharge
     /// <summary>The number of rounds.</summary>
     [Id(2)]
     public required long Rounds { get; init; }
+
+    /// <summary>The mean probability, from 0 to 1, that a round needed a given device to reach its quorum, so that sampling did not hide the device.</summary>
+    [Id(3)]
+    public double UnamplifiedProbability { get; init; }
 }

@@ -24,7 +24,7 @@ public static class PrivacyAccountants
             ),
         };
 
-    /// <summary>One that has seen the rounds of a job.</summary>
+    /// <summary>One that has seen the rounds of a job, without the cost of a quorum, which <see cref="GetEpsilon"/> adds.</summary>
     /// <exception cref="ArgumentException">The name is unknown.</exception>
     public static IPrivacyAccountant Create(string name, IEnumerable<PrivacyCharge> charges)
     {
@@ -33,6 +33,31 @@ public static class PrivacyAccountants
             Create(name),
             static (sum, charge) => sum.Add(charge.Noise, charge.Rate, charge.Rounds)
         );
+    }
+
+    /// <summary>Returns an upper bound on the ε of a job's rounds.</summary>
+    /// <exception cref="ArgumentException">The name is unknown.</exception>
+    public static double GetEpsilon(string name, IReadOnlyList<PrivacyCharge> charges, double delta)
+    {
+        ArgumentNullException.ThrowIfNull(charges);
+        var sampled = Create(name, charges);
+        var unamplified = charges.Sum(static c => c.UnamplifiedProbability * c.Rounds);
+        if (unamplified == 0)
+            return sampled.Epsilon(delta);
+
+        var mixture = charges
+            .Aggregate(
+                RdpAccountant.Empty,
+                static (sum, c) =>
+                    sum.AddMixture(c.Noise, c.Rate, c.Rounds, c.UnamplifiedProbability)
+            )
+            .Epsilon(delta);
+
+        // If rounds without amplification are rare, it can be cheaper to subtract their probability from δ.
+        var remaining = delta - unamplified;
+        return remaining >= PldAccountant.LeastDelta
+            ? Math.Min(mixture, sampled.Epsilon(remaining))
+            : mixture;
     }
 
     internal static void Check(double noise, double rate, long steps)

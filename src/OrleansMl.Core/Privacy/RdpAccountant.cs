@@ -29,7 +29,14 @@ public sealed class RdpAccountant : IPrivacyAccountant
     public static RdpAccountant Empty { get; } = new(new double[Orders.Length], null, []);
 
     /// <inheritdoc/>
-    public IPrivacyAccountant Add(double noise, double rate, long steps)
+    public IPrivacyAccountant Add(double noise, double rate, long steps) =>
+        AddMixture(noise, rate, steps, unamplified: 0);
+
+    /// <summary>
+    /// Adds steps that each have a sampling rate of 1 with probability <paramref name="unamplified"/>. The moments of a mixture are
+    /// at most the weighted mean of its components' moments, because they are jointly convex.
+    /// </summary>
+    internal RdpAccountant AddMixture(double noise, double rate, long steps, double unamplified)
     {
         PrivacyAccountants.Check(noise, rate, steps);
         if (steps == 0)
@@ -39,11 +46,21 @@ public sealed class RdpAccountant : IPrivacyAccountant
             round == _last ? _lastDivergences
             : noise == 0 ? [.. Orders.Select(_ => double.PositiveInfinity)]
             : [.. Orders.Select(order => round.LogMoment(order) / (order - 1))];
+        var mixed = unamplified > 0 && noise > 0 ? Orders.Zip(divergences, Mix) : divergences;
         return new RdpAccountant(
-            [.. _sums.Zip(divergences, (sum, divergence) => sum + steps * divergence)],
+            [.. _sums.Zip(mixed, (sum, divergence) => sum + steps * divergence)],
             round,
             divergences
         );
+
+        double Mix(double order, double divergence)
+        {
+            var sampled = Math.Log(1 - unamplified) + (divergence * (order - 1));
+            var full = Math.Log(unamplified) + (order * (order - 1) / (2 * noise * noise));
+            var larger = Math.Max(sampled, full);
+            var sum = Math.Exp(sampled - larger) + Math.Exp(full - larger);
+            return (larger + Math.Log(sum)) / (order - 1);
+        }
     }
 
     /// <inheritdoc/>

@@ -220,12 +220,13 @@ public sealed class FlCommandTests
         await using var gateway = await FakeGateway.StartAsync();
         var job = Job(FederatedJobPhase.Succeeded, 7) with { ResampledCohorts = 6 };
         var privacy = new PrivacySpec { Type = PrivacyKind.Central, Epsilon = 8 };
+        var cohort = new CohortSpec { Selection = CohortSelection.Poisson, Rate = 0.3 };
         gateway.OnJson(
             "GET",
             $"{Root}/phones",
             job with
             {
-                Spec = job.Spec with { Privacy = privacy },
+                Spec = job.Spec with { Privacy = privacy, Cohort = cohort },
             }
         );
 

@@ -21,18 +21,31 @@ public static class FederatedNotes
         return [.. Aggregation(spec), .. Privacy(spec)];
     }
 
-    /// <summary>Returns a message if resampled cohorts may make the job's reported ε too low; otherwise null.</summary>
+    /// <summary>Returns a message if the quorum raises the job's ε, or may make the reported ε too low; otherwise null.</summary>
     public static string? DescribeResampling(FederatedJobSnapshot job)
     {
         ArgumentNullException.ThrowIfNull(job);
-        if (job.ResampledCohorts == 0 || job.Spec.Privacy is not { Type: PrivacyKind.Central })
+        if (!FederatedPlanner.IsAmplified(job.Spec))
             return null;
+
+        // The accountant cannot know how many of the eligible devices would respond.
+        if (job.LastRound?.Round - job.SucceededRounds is int failed and > 0)
+            return $"{failed:N0} of the job's rounds failed. If sampled devices did not respond, the reported ε may be too low. Lower cohort.quorum, or use selection: sample.";
+
+        const string Cost =
+            "The reported ε includes the extra privacy cost, so the job may stop early. Lower cohort.quorum.";
+        if (job.ResampledCohorts == 0)
+            return
+                job.Privacy is { } spent
+                && spent.Charges.Sum(c => c.UnamplifiedProbability * c.Rounds) > spent.Delta
+                ? $"The quorum is close to the expected cohort size. {Cost}"
+                : null;
 
         var cohorts =
             job.ResampledCohorts == 1
                 ? "1 cohort was below the quorum and was"
                 : $"{job.ResampledCohorts:N0} cohorts were below the quorum and were";
-        return $"{cohorts} sampled again, so the reported ε may be too low. Lower cohort.quorum.";
+        return $"{cohorts} sampled again. {Cost}";
     }
 
     private static IEnumerable<string> Aggregation(FederatedSpec spec)

@@ -51,7 +51,13 @@ public static class FederatedPlanner
     /// <param name="spec">The job with its noise.</param>
     /// <param name="before">What was spent before; null: nothing.</param>
     /// <param name="rounds">How many, 0 or more.</param>
-    public static PrivacySpent Spend(FederatedSpec spec, PrivacySpent? before, int rounds)
+    /// <param name="population">The number of eligible devices; 0 if it is not known yet, which omits the cost of the quorum.</param>
+    public static PrivacySpent Spend(
+        FederatedSpec spec,
+        PrivacySpent? before,
+        int rounds,
+        long population = 0
+    )
     {
         ArgumentNullException.ThrowIfNull(spec);
         var privacy = spec.Privacy!;
@@ -62,26 +68,38 @@ public static class FederatedPlanner
                 Noise = privacy.Noise,
                 Rate = Rate(spec),
                 Rounds = rounds,
+                UnamplifiedProbability =
+                    IsAmplified(spec) && population > 0
+                        ? QuorumSampling.GetUnamplifiedProbability(
+                            population,
+                            spec.Cohort.Rate,
+                            spec.Cohort.Quorum
+                        )
+                        : 0,
             }
         );
-        var accountant = PrivacyAccountants.Create(privacy.Accountant, charges);
         return new PrivacySpent
         {
-            Epsilon = accountant.Epsilon(privacy.Delta),
+            Epsilon = PrivacyAccountants.GetEpsilon(privacy.Accountant, charges, privacy.Delta),
             Delta = privacy.Delta,
             Charges = charges,
         };
     }
 
     /// <summary>How many more rounds the budget allows, at most <paramref name="most"/>.</summary>
-    public static int CountAffordable(FederatedSpec spec, PrivacySpent? before, int most)
+    public static int CountAffordable(
+        FederatedSpec spec,
+        PrivacySpent? before,
+        int most,
+        long population = 0
+    )
     {
         ArgumentNullException.ThrowIfNull(spec);
         var (least, tooMany) = (0, most + 1);
         while (tooMany - least > 1)
         {
             var middle = least + ((tooMany - least) / 2);
-            if (Spend(spec, before, middle).Epsilon <= spec.Privacy!.Epsilon)
+            if (Spend(spec, before, middle, population).Epsilon <= spec.Privacy!.Epsilon)
                 least = middle;
             else
                 tooMany = middle;
@@ -101,6 +119,13 @@ public static class FederatedPlanner
         return (root * root) - DeviceBudget.Rho(privacy.Noise);
     }
 
+    /// <summary>Returns whether the job's ε relies on privacy amplification by sampling.</summary>
+    public static bool IsAmplified(FederatedSpec spec)
+    {
+        ArgumentNullException.ThrowIfNull(spec);
+        return spec.Privacy is not null && Rate(spec) < 1;
+    }
+
     /// <summary>Only draws of each device by itself make it less likely for one to be seen; whoever comes first is as good as always there.</summary>
     private static double Rate(FederatedSpec spec) =>
         spec.Privacy!.Type is PrivacyKind.Central
@@ -116,6 +141,16 @@ public static class FederatedPlanner
         : charges.Count > 0
         && charges[^1].Noise.Equals(next.Noise)
         && charges[^1].Rate.Equals(next.Rate)
-            ? [.. charges.SkipLast(1), next with { Rounds = charges[^1].Rounds + next.Rounds }]
+            ? [.. charges.SkipLast(1), Merge(charges[^1], next)]
         : [.. charges, next];
+
+    // A round's Rényi divergence is concave in the probability, so the mean gives an upper bound.
+    private static PrivacyCharge Merge(PrivacyCharge last, PrivacyCharge next)
+    {
+        var rounds = last.Rounds + next.Rounds;
+        var unamplified =
+            (last.UnamplifiedProbability * last.Rounds)
+            + (next.UnamplifiedProbability * next.Rounds);
+        return next with { Rounds = rounds, UnamplifiedProbability = unamplified / rounds };
+    }
 }

@@ -75,7 +75,10 @@ internal sealed partial class FederatedJobGrain
             next.Spec!.Privacy is not null
             && (next.BudgetRounds is null || state.NextSpec is not null)
         )
-            next = next with { BudgetRounds = await CountBudgetAsync(next, cancellationToken) };
+            next = next with
+            {
+                BudgetRounds = await CountBudgetAsync(next, population: 0, cancellationToken),
+            };
 
         if (next.Succeeded >= next.BudgetRounds)
         {
@@ -119,6 +122,7 @@ internal sealed partial class FederatedJobGrain
     /// <summary>Counts the total number of successful rounds that the privacy budget allows.</summary>
     private static async Task<int> CountBudgetAsync(
         FederatedJobState state,
+        long population,
         CancellationToken cancellationToken
     ) =>
         state.Succeeded
@@ -127,7 +131,8 @@ internal sealed partial class FederatedJobGrain
                 FederatedPlanner.CountAffordable(
                     state.Spec!,
                     state.Privacy,
-                    state.Spec!.Stop.Rounds - state.Succeeded
+                    state.Spec!.Stop.Rounds - state.Succeeded,
+                    population
                 ),
             cancellationToken
         );
@@ -168,6 +173,20 @@ internal sealed partial class FederatedJobGrain
                 Error =
                     $"Waiting for devices: {drawn.Count} of {cohort.Population} eligible devices were sampled, but a round needs {spec.Cohort.Quorum}.",
             };
+        }
+
+        // The cost of a round depends on the number of eligible devices, which is known only now.
+        if (FederatedPlanner.IsAmplified(spec))
+        {
+            var affordable = await CountBudgetAsync(state, cohort.Population, cancellationToken);
+            if (affordable <= state.Succeeded && state.Succeeded < spec.Stop.Rounds)
+                return state with
+                {
+                    OpenAt = Now + RetryInterval,
+                    Error =
+                        $"Waiting for devices: with {cohort.Population} eligible devices and a quorum of {spec.Cohort.Quorum}, a round would exceed the privacy budget. Lower cohort.quorum, or add devices.",
+                };
+            state = state with { BudgetRounds = affordable };
         }
 
         _redraws = 0;

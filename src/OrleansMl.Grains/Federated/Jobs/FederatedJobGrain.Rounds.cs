@@ -239,7 +239,7 @@ internal sealed partial class FederatedJobGrain
             result = result with
             {
                 Privacy = await DedicatedThread.RunAsync(
-                    () => FederatedPlanner.Spend(state.Spec, state.Privacy, 1),
+                    () => FederatedPlanner.Spend(state.Spec, state.Privacy, 1, state.Population),
                     cancellationToken
                 ),
             };

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Privacy;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Updates.Noise;
@@ -20,7 +21,6 @@ internal sealed class RoundPrivacy
     private readonly FederatedSpec _spec;
     private readonly RoundPlan _plan;
     private readonly double _noise;
-    private readonly double _rate;
 
     private RoundPrivacy(CombineRound ask, PrivacySpec privacy)
     {
@@ -28,7 +28,7 @@ internal sealed class RoundPrivacy
         (_privacy, _spec, _plan) = (privacy, ask.Spec, ask.Round);
         var poisson = _spec.Cohort.Selection is CohortSelection.Poisson;
         // Only independent draws hide who took part, and only from those who see the sum alone.
-        _rate = poisson && IsCentral ? _spec.Cohort.Rate : 1;
+        var rate = poisson && IsCentral ? _spec.Cohort.Rate : 1;
         Denominator = Math.Max(1, poisson ? _spec.Cohort.Rate * ask.Population : _spec.Cohort.Size);
         _noise =
             privacy.Noise > 0
@@ -37,10 +37,10 @@ internal sealed class RoundPrivacy
                     privacy.Accountant,
                     privacy.Epsilon,
                     privacy.Delta,
-                    _rate,
+                    rate,
                     _spec.Stop.Rounds
                 );
-        Spent = Charge(ask.Privacy);
+        Spent = Charge(ask.Privacy, ask.Population);
     }
 
     /// <summary>What the sum is divided by.</summary>
@@ -111,35 +111,14 @@ internal sealed class RoundPrivacy
             ? adaptive.CountNoise
             : AdaptiveClip.DefaultCountNoise(_spec.Cohort.Size);
 
-    private PrivacySpent Charge(PrivacySpent? before)
+    private PrivacySpent Charge(PrivacySpent? before, long population)
     {
-        List<PrivacyCharge> charges = [.. before?.Charges ?? []];
-        if (charges is [.., var last] && last.Noise == _noise && last.Rate == _rate)
-            charges[^1] = last with { Rounds = last.Rounds + 1 };
-        else
-            charges.Add(
-                new PrivacyCharge
-                {
-                    Noise = _noise,
-                    Rate = _rate,
-                    Rounds = 1,
-                }
-            );
-        var epsilon = charges
-            .Aggregate(
-                PrivacyAccountants.Create(_privacy.Accountant),
-                static (sum, charge) => sum.Add(charge.Noise, charge.Rate, charge.Rounds)
-            )
-            .Epsilon(_privacy.Delta);
-        return epsilon <= _privacy.Epsilon
-            ? new PrivacySpent
-            {
-                Epsilon = epsilon,
-                Delta = _privacy.Delta,
-                Charges = charges,
-            }
+        var spec = _spec with { Privacy = _privacy with { Noise = _noise } };
+        var spent = FederatedPlanner.Spend(spec, before, 1, population);
+        return spent.Epsilon <= _privacy.Epsilon
+            ? spent
             : throw new InvalidOperationException(
-                $"The privacy budget is exhausted: this round would raise ε to {epsilon:0.###}, above the limit of {_privacy.Epsilon:0.###}. The round's updates are discarded."
+                $"The privacy budget is exhausted: this round would raise ε to {spent.Epsilon:0.###}, above the limit of {_privacy.Epsilon:0.###}. The round's updates are discarded."
             );
     }
 }
