@@ -131,7 +131,8 @@ def test_every_way_to_start_code_needs_the_permission(silo):
     assert "revoked" in run["error"]
 
 
-def test_a_retry_gets_the_last_complete_checkpoint_and_never_a_half_written_file(silo, tmp_path):
+@pytest.mark.parametrize("seconds_open", [0, 2])
+def test_a_retry_gets_the_last_complete_checkpoint_and_never_a_half_written_file(silo, tmp_path, seconds_open):
     task = Task.submit(
         silo,
         """
@@ -143,10 +144,10 @@ def test_a_retry_gets_the_last_complete_checkpoint_and_never_a_half_written_file
             time.sleep(0.05)
         half = state.open("w")
         print("half", file=half, flush=True)
-        time.sleep(2)
+        time.sleep(int(sys.argv[2]))
         os._exit(3)
         """,
-        args=[str(tmp_path / "go")],
+        args=[str(tmp_path / "go"), str(seconds_open)],
         retries=1,
     )
 

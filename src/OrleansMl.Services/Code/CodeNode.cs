@@ -29,11 +29,17 @@ internal sealed class CodeNode(
 
     public required FolderStore Files { get; init; }
 
-    /// <summary>Whether every worker ended by itself rather than through a signal, and so had the chance to close its files.</summary>
+    /// <summary>Whether every worker exited with code 0. After any other exit, a file may be incomplete.</summary>
     public bool HasExitedCleanly { get; private set; }
 
     /// <summary>Whether a worker has failed or the workers are being stopped, which can leave files incomplete.</summary>
-    public bool IsEnding => _isStopping || FindFailure() is not null;
+    public bool IsEnding =>
+        _isStopping
+        // An exit is reported with a delay, during which the worker's files already look closed.
+        || _workers.Any(worker =>
+            !worker.Process.Exited.IsCompleted && worker.Process.Tree.Scan().Count == 0
+        )
+        || FindFailure() is not null;
 
     /// <summary>Returns the prefix of a worker's lines in the output of a group.</summary>
     public static string PrefixOf(int rank) => $"[rank {rank}] ";
@@ -71,7 +77,7 @@ internal sealed class CodeNode(
         var excess = limits.CheckDisk(session.Folders);
         _isOverDiskLimit |= excess is not null;
         HasExitedCleanly =
-            !_isOverDiskLimit && _workers.All(worker => ExitOf(worker) is { Signal: null });
+            !_isOverDiskLimit && _workers.All(worker => ExitOf(worker) is { ExitCode: 0 });
         return exit with { Problem = exit.Problem ?? excess };
     }
 
