@@ -7,6 +7,7 @@ namespace OrleansMl.Core.Comparing;
 public static class Promotions
 {
     private const int MostTold = 10;
+    private const double Alpha = 0.05;
 
     /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
     private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
@@ -33,6 +34,8 @@ public static class Promotions
             : "";
         if (comparison.Warnings is { Count: > 0 })
             basis += " (see the comparison's warnings)";
+        if (failed.Count == 0 && comparison.Slices.Any(slice => slice.IsWorse))
+            basis += " (no slice is significantly worse after the Bonferroni correction)";
         return failed.Count == 0
             ? (true, $"it beats {other}{basis}: {Describe(comparison.Slices)}")
             : (false, $"{comparison.Model} does not beat {other}{basis}: {Describe(failed)}");
@@ -46,10 +49,16 @@ public static class Promotions
         if (demand is not PromotionRequirement.NotWorse)
             return [.. slices.Where(slice => !slice.IsBetter)];
         var wholes = slices.DistinctBy(slice => slice.Output).ToList();
+
+        // Without the Bonferroni correction, one of many unchanged slices would nearly always look worse by chance.
+        var tests = Math.Max(1, slices.Except(wholes).Count(slice => slice.Noise is not null));
         return
         [
             .. (wholes.Exists(whole => whole.IsBetter) ? [] : wholes).Union(
-                slices.Where(slice => slice.IsWorse)
+                slices.Where(slice =>
+                    slice.IsWorse
+                    && (wholes.Contains(slice) || (slice.PValue ?? 0) < Alpha / tests)
+                )
             ),
         ];
     }
