@@ -119,7 +119,7 @@ public sealed class FlCommandTests
     [Theory]
     [InlineData("pause", "job phones is running, pause requested\n")]
     [InlineData("resume", "job phones is running\n")]
-    [InlineData("cancel", "job phones is cancelled\n")]
+    [InlineData("cancel", "job phones was cancelled\n")]
     public async Task A_command_is_told_with_what_it_did(string verb, string told)
     {
         await using var gateway = await FakeGateway.StartAsync();
@@ -149,7 +149,7 @@ public sealed class FlCommandTests
 
         Assert.Equal(4, run.Code);
         Assert.Equal(
-            $"error: job phones cannot be cancelled: its phase is {phase.ToString().ToLowerInvariant()}.\n",
+            $"error: job phones cannot be cancelled: it has {phase.ToString().ToLowerInvariant()}.\n",
             run.Error
         );
     }
