@@ -172,12 +172,15 @@ public sealed class ModelPredictor(
         else
             response = await RunAsync(route, request, cancellationToken);
 
+        // The explanation can still fail the request, so it comes before the observers. They see only the model's own outputs.
+        var result = request.Parameters.Explain is { } explain
+            ? await ExplainAsync(route, request, response, explain, cancellationToken)
+            : response;
+
         foreach (var observer in _observers)
             observer.Answered(route, request, response);
 
-        return request.Parameters.Explain is { } explain
-            ? await ExplainAsync(route, request, response, explain, cancellationToken)
-            : response;
+        return result;
     }
 
     // Sequence requests are neither counted in traffic statistics nor shadowed: a sequence is pinned to one version, and a shadow

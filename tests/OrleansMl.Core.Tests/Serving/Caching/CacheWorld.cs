@@ -15,7 +15,7 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Core.Tests.Serving.Caching;
 
 /// <summary>An models with a cache over a predictor that counts.</summary>
-internal sealed class CacheWorld : IDisposable
+internal sealed class CacheWorld : IInferenceObserver, IDisposable
 {
     public CacheWorld(long maxBytes = 64L << 20)
     {
@@ -34,7 +34,7 @@ internal sealed class CacheWorld : IDisposable
             ),
             Predictor,
             TrafficWorld.Router(Time),
-            [],
+            [this],
             cache: Cache
         );
     }
@@ -54,6 +54,9 @@ internal sealed class CacheWorld : IDisposable
     public long Revision { get; set; } = 1;
 
     public bool IsPipeline { get; set; }
+
+    /// <summary>Whether any call was reported to monitoring.</summary>
+    public bool WasObserved { get; private set; }
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -99,6 +102,12 @@ internal sealed class CacheWorld : IDisposable
                 },
             ],
         };
+
+    public void Answered(
+        in InferenceRoute route,
+        InferenceRequest request,
+        InferenceResponse response
+    ) => WasObserved = true;
 
     public void Dispose() => Cache.Dispose();
 }

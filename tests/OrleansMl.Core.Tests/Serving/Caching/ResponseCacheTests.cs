@@ -65,6 +65,24 @@ public sealed class ResponseCacheTests
     }
 
     [Fact]
+    public async Task A_request_whose_explanation_is_rejected_is_not_monitored()
+    {
+        using var world = new CacheWorld();
+        var explained = CacheWorld.Request(1) with
+        {
+            Parameters = new InferenceParameters { Explain = new ExplanationRequest() },
+        };
+
+        await Assert.ThrowsAsync<InvalidInputException>(async () =>
+            await world.CallAsync(1, explained)
+        );
+        Assert.False(world.WasObserved);
+
+        await world.CallAsync(1, CacheWorld.Request(1));
+        Assert.True(world.WasObserved);
+    }
+
+    [Fact]
     public async Task A_pipelines_answers_are_not_kept_for_its_models_change_without_it()
     {
         using var world = new CacheWorld { IsPipeline = true };
