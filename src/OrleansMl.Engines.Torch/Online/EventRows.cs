@@ -16,6 +16,10 @@ internal sealed class EventRows(IReadOnlyList<string> events, IReadOnlyList<Head
     : IDatasetReader
 {
     private readonly JsonColumns _values = new();
+    private readonly Dictionary<string, int> _absent = [];
+
+    /// <summary>The number of events in which a column is absent or null, by column.</summary>
+    public IReadOnlyDictionary<string, int> Absent => _absent;
 
     /// <summary>Values that are there and can't be read.</summary>
     public long Unread => _values.Unread;
@@ -52,6 +56,8 @@ internal sealed class EventRows(IReadOnlyList<string> events, IReadOnlyList<Head
         {
             foreach (var text in events)
                 rows.Add(JsonColumns.Parse(Encoding.UTF8.GetBytes(text)));
+            foreach (var name in columns)
+                _absent[name] = rows.Count(row => !Has(row.RootElement, name));
             yield return new DatasetBatch(
                 rows.Count,
                 new byte[rows.Count],
@@ -70,6 +76,11 @@ internal sealed class EventRows(IReadOnlyList<string> events, IReadOnlyList<Head
             rows.ForEach(row => row.Dispose());
         }
     }
+
+    private static bool Has(JsonElement row, string column) =>
+        row.ValueKind is JsonValueKind.Object
+        && row.TryGetProperty(column, out var value)
+        && value.ValueKind is not JsonValueKind.Null;
 
     /// <summary>Takes the label away of rows that can't be learnt from. Inputs come before outputs.</summary>
     private ColumnBatch Check(string name, ColumnBatch values)

@@ -20,6 +20,7 @@ namespace OrleansMl.Engines.Torch.Online;
 internal sealed class OnlineTrainer : TrainingAttempt
 {
     private const int MostAtOnce = 256;
+    private const int MaxNamedColumns = 10;
     private const double FirstSteps = 50;
 
     private readonly AttemptInput _job;
@@ -29,6 +30,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private readonly Optimizer _optimizer;
     private readonly StepMeter _meter;
     private readonly PastWeights _past;
+    private readonly Dictionary<string, long> _absent = [];
     private TrainingTables _tables;
     private string _position;
     private long _learnt;
@@ -117,6 +119,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                     [
                         $"{_unread:N0} event values could not be parsed and were treated as missing; the first was: {_firstUnread}.",
                     ],
+            .. DescribeAbsentInputs(),
         ];
 
     /// <summary>The scores of all events, each judged before it was learnt from.</summary>
@@ -153,6 +156,21 @@ internal sealed class OnlineTrainer : TrainingAttempt
         base.Dispose();
     }
 
+    private IEnumerable<string> DescribeAbsentInputs()
+    {
+        if (_absent.Count == 0)
+            yield break;
+
+        var named = _absent
+            .OrderByDescending(column => column.Value)
+            .ThenBy(column => column.Key, StringComparer.Ordinal)
+            .Take(MaxNamedColumns)
+            .Select(column => $"'{column.Key}' in {column.Value:N0}");
+        var more =
+            _absent.Count > MaxNamedColumns ? $", and {_absent.Count - MaxNamedColumns} more" : "";
+        yield return $"Inputs were absent or null and were treated as missing. Of {_learnt:N0} events: {string.Join(", ", named)}{more}. An event's fields must have the names of the columns of {_job.Dataset.Id}, including their case.";
+    }
+
     private void Learn(IReadOnlyList<string> events)
     {
         var rows = new EventRows(events, _plan.Model.Heads);
@@ -165,6 +183,11 @@ internal sealed class OnlineTrainer : TrainingAttempt
         );
         _unread += rows.Unread;
         _firstUnread ??= rows.FirstUnread;
+        foreach (var (column, absent) in rows.Absent)
+        {
+            if (absent > 0 && _plan.Model.Inputs.Any(input => input.Column == column))
+                _absent[column] = _absent.GetValueOrDefault(column) + absent;
+        }
         if (loaded is not { } tables)
             return;
         _tables = tables;
@@ -247,6 +270,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Gone = _gone,
                 Unread = _unread,
                 FirstUnread = _firstUnread,
+                Absent = new Dictionary<string, long>(_absent),
             },
             Model = Network.Parameters.ToArrays(),
             Optimizer = _optimizer.Slots.ToDictionary(slot => slot, _optimizer.Read),
@@ -259,6 +283,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
         (_step, _position, _learnt) = (header.Step, header.Position!, header.Events);
         (_reported, _gone) = (_learnt, header.Gone);
         (_unread, _firstUnread) = (header.Unread, header.FirstUnread);
+        foreach (var (column, absent) in header.Absent ?? new Dictionary<string, long>())
+            _absent[column] = absent;
         Network.Parameters.Set(checkpoint.Model);
         foreach (var (slot, values) in checkpoint.Optimizer)
             _optimizer.Write(slot, values);

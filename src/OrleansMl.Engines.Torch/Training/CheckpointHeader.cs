@@ -44,6 +44,9 @@ internal sealed record CheckpointHeader
     /// <summary>The first of those, for people.</summary>
     public string? FirstUnread { get; init; }
 
+    /// <summary>The number of events in which an input was absent or null, by column.</summary>
+    public IReadOnlyDictionary<string, long>? Absent { get; init; }
+
     /// <summary>The rows of the shuffle buffer, on which the order of streamed rows depends; 0 if the rows were in memory.</summary>
     public int BufferRows { get; init; }
 

@@ -39,6 +39,9 @@ public sealed class OnlineTrainingTests : IDisposable
         var resumed = Train(rest, later, path);
         Assert.Equal(events, rest.First);
         Assert.Equal(test.Examples, resumed.Evaluations[0].Examples);
+        const string Absent = "Of 3,000 events: 'city' in 2, 'age' in 1.";
+        Assert.Contains(whole.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
+        Assert.Contains(resumed.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
         Assert.Equal(test.Metrics["accuracy"], resumed.Evaluations[0].Metrics["accuracy"]);
         Assert.Equal(
             TrainingBench.Sha256(whole.WeightsPath),
