@@ -282,7 +282,8 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 .. BaselineNotes.Of(
                     trainer.Model,
                     job.Dataset,
-                    evaluations,
+                    // These notes look for causes in the dataset's rows; online training writes its own.
+                    plan.Online is null ? evaluations : [],
                     plan.Model.Trees is null ? course.Losses : [],
                     trainer.Progress.Step
                 ),

@@ -76,9 +76,13 @@ internal sealed class RunLines(TimeProvider timeProvider)
                 if (_isShown)
                     _shownAt = point.ElapsedSeconds;
             }
-            (_isShown ? lines : _held).Add(
-                Describe($"{(isRound ? "step" : "epoch")} {period.Number} {point.Series}", point)
-            );
+
+            // An online run has no validation rows: these are its test scores since the previous line.
+            var label =
+                e.Run.Spec.Topic is not null && point.Series == "validation"
+                    ? $"event {point.Step} test (latest window)"
+                    : $"{(isRound ? "step" : "epoch")} {period.Number} {point.Series}";
+            (_isShown ? lines : _held).Add(Describe(label, point));
         }
     }
 

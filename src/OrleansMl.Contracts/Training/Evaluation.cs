@@ -38,7 +38,7 @@ public sealed record Evaluation
     /// <summary>
     /// Whether the model is significantly better than its baseline, by output name. For regression, the test compares squared errors.
     /// For classification, the test normally compares accuracy. It compares ROC AUC if the classes are imbalanced or the output has a
-    /// decision threshold, and mean recall if the classes are weighted. Empty if no baseline was scored.
+    /// decision threshold, and mean recall if the classes are weighted. Online training compares accuracy or absolute errors. Empty if no baseline was scored.
     /// </summary>
     [Id(6)]
     public IReadOnlyDictionary<string, bool> BeatsBaseline { get; init; } =

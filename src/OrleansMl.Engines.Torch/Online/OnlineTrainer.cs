@@ -4,6 +4,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
@@ -29,6 +30,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private readonly ITrainingEvents _events;
     private readonly Optimizer _optimizer;
     private readonly StepMeter _meter;
+    private readonly OnlineBaseline _baseline;
     private readonly PastWeights _past;
     private readonly Dictionary<string, long> _absent = [];
     private TrainingTables _tables;
@@ -54,6 +56,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         (_job, _plan, _config, _events, _tables) = (job, plan, plan.Online!, events, tables);
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
         _meter = new StepMeter(plan.Model.Heads);
+        _baseline = new OnlineBaseline(plan.Model.Heads);
         _past = new PastWeights(Network, Evaluate);
         _position = _config.From;
         if (job.ResumeFrom is { } path)
@@ -120,17 +123,25 @@ internal sealed class OnlineTrainer : TrainingAttempt
                         $"{_unread:N0} event values could not be parsed and were treated as missing; the first was: {_firstUnread}.",
                     ],
             .. DescribeAbsentInputs(),
+            .. _plan
+                .Model.Heads.Where(head => head.Threshold is not null)
+                .Select(head =>
+                    $"{ThresholdTuning.Describe(head.Name, head.Threshold!)} The run's accuracy is measured at 0.5, not at this threshold."
+                ),
+            .. _baseline.NotesOn(Evaluate()[0]),
         ];
 
     /// <summary>The scores of all events, each judged before it was learnt from.</summary>
     public override IReadOnlyList<Evaluation> Evaluate() =>
         [
-            new()
-            {
-                Split = "test",
-                Examples = Judged,
-                Metrics = _meter.Whole(),
-            },
+            _baseline.AddTo(
+                new Evaluation
+                {
+                    Split = "test",
+                    Examples = Judged,
+                    Metrics = _meter.Whole(),
+                }
+            ),
         ];
 
     /// <inheritdoc/>
@@ -196,7 +207,10 @@ internal sealed class OnlineTrainer : TrainingAttempt
         for (var start = 0; start < places.Length; start += Config.BatchSize)
         {
             var count = Math.Min(Config.BatchSize, places.Length - start);
+            double[] before = [.. _meter.Interval.Scores];
             TakeStep(batches.Assemble(places.AsSpan(start, count), _step));
+            double[] scores = [.. _meter.Interval.Scores.Select((sum, i) => sum - before[i])];
+            _baseline.Add(tables.Train, places.AsSpan(start, count), scores);
         }
         _past.Add(tables.Train);
         if (_learnt - _reported < _config.Window)
@@ -271,6 +285,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 Unread = _unread,
                 FirstUnread = _firstUnread,
                 Absent = new Dictionary<string, long>(_absent),
+                Baselines = _baseline.Sums,
             },
             Model = Network.Parameters.ToArrays(),
             Optimizer = _optimizer.Slots.ToDictionary(slot => slot, _optimizer.Read),
@@ -285,6 +300,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         (_unread, _firstUnread) = (header.Unread, header.FirstUnread);
         foreach (var (column, absent) in header.Absent ?? new Dictionary<string, long>())
             _absent[column] = absent;
+        _baseline.Sums = header.Baselines ?? _baseline.Sums;
         Network.Parameters.Set(checkpoint.Model);
         foreach (var (slot, values) in checkpoint.Optimizer)
             _optimizer.Write(slot, values);

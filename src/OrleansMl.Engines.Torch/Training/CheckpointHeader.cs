@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Diagnostics;
+using OrleansMl.Engines.Torch.Online;
 
 namespace OrleansMl.Engines.Torch.Training;
 
@@ -46,6 +47,9 @@ internal sealed record CheckpointHeader
 
     /// <summary>The number of events in which an input was absent or null, by column.</summary>
     public IReadOnlyDictionary<string, long>? Absent { get; init; }
+
+    /// <summary>The baseline of each output of a model that learns from events.</summary>
+    public IReadOnlyList<BaselineSums>? Baselines { get; init; }
 
     /// <summary>The rows of the shuffle buffer, on which the order of streamed rows depends; 0 if the rows were in memory.</summary>
     public int BufferRows { get; init; }

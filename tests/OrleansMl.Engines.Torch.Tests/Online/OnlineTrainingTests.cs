@@ -39,6 +39,9 @@ public sealed class OnlineTrainingTests : IDisposable
         var resumed = Train(rest, later, path);
         Assert.Equal(events, rest.First);
         Assert.Equal(test.Examples, resumed.Evaluations[0].Examples);
+        Assert.InRange(test.Baseline["accuracy"], 0.4, 0.6);
+        Assert.True(test.BeatsBaseline["old"]);
+        Assert.Equal(test.Baseline["accuracy"], resumed.Evaluations[0].Baseline["accuracy"]);
         const string Absent = "Of 3,000 events: 'city' in 2, 'age' in 1.";
         Assert.Contains(whole.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
         Assert.Contains(resumed.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
@@ -109,6 +112,23 @@ public sealed class OnlineTrainingTests : IDisposable
             "2 event values could not be parsed and were treated as missing; the first was: age \"1,5\".",
             notes
         );
+    }
+
+    [Fact]
+    public void A_model_that_is_no_better_than_the_majority_class_gets_a_note()
+    {
+        using var observer = new RecordingObserver();
+        var events = new Events(i => i % 10 == 9 ? """{"old":true}""" : """{"old":false}""");
+
+        var outcome = Train(events, observer);
+
+        Assert.Equal(0.9, outcome.Evaluations[0].Baseline["accuracy"], 6);
+        Assert.False(outcome.Evaluations[0].BeatsBaseline["old"]);
+        Assert.Single(outcome.Notes, IsWarning);
+        Assert.Single(events.Versions[0].Notes, IsWarning);
+
+        static bool IsWarning(string note) =>
+            note.Contains("'old' no better than a baseline", StringComparison.Ordinal);
     }
 
     [Fact]
