@@ -88,7 +88,7 @@ public sealed class ExportTests : IDisposable
     }
 
     [Fact]
-    public async Task Vectors_and_images_survive_parquet_and_are_rejected_in_csv()
+    public async Task Vectors_and_images_survive_parquet_and_images_are_rejected_in_csv()
     {
         var stored = await StoreAsync(
             2,
@@ -114,7 +114,33 @@ public sealed class ExportTests : IDisposable
 
         await AssertRoundTripAsync(stored, new DatasetExportOptions(), importFormat: null);
         var error = await Assert.ThrowsAsync<InvalidInputException>(() => ExportAsync(stored, Csv));
-        Assert.Contains("column 'embedding'", error.Message);
+        Assert.Contains("column 'image'", error.Message);
+    }
+
+    [Fact]
+    public async Task A_vector_becomes_one_csv_column_per_element()
+    {
+        var vector = new DatasetColumn
+        {
+            Name = "p",
+            Kind = ColumnKind.Vector,
+            Shape = [2],
+        };
+        var stored = await StoreAsync(
+            2,
+            (vector, new() { Vectors = [0.1f, 0.9f, 1, 0] }),
+            (Column("id", ColumnKind.Text), new() { Texts = ["a", "b"] })
+        );
+
+        byte[] file = [.. (await ExportAsync(stored, Csv)).SelectMany(chunk => chunk)];
+
+        Assert.Equal(
+            "p_0,p_1,id\r\n0.1,0.9,\"a\"\r\n1.0,0.0,\"b\"\r\n",
+            Encoding.UTF8.GetString(file)
+        );
+        await Assert.ThrowsAsync<InvalidInputException>(() =>
+            ExportAsync(stored, Csv with { SplitColumn = "p_1" })
+        );
     }
 
     [Fact]

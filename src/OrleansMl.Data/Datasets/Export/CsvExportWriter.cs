@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
@@ -12,7 +13,11 @@ internal sealed class CsvExportWriter : IExportWriter
     /// <summary>Written in the first cell of a row that has no value at all, because readers skip such lines.</summary>
     public const string MissingMark = "NA";
 
+    /// <summary>The longest vector that is written, as one column per element.</summary>
+    public const int MaxVectorLength = 1_000;
+
     private readonly StreamWriter _output;
+    private readonly int _cells;
     private readonly IReadOnlyList<DatasetColumn> _schema;
     private readonly CsvDateFormats _dates;
     private readonly StringBuilder _line = new();
@@ -22,9 +27,11 @@ internal sealed class CsvExportWriter : IExportWriter
         _output = new StreamWriter(output, new UTF8Encoding(false), leaveOpen: true);
         (_schema, _dates) = (schema, dates);
 
-        for (var i = 0; i < schema.Count; i++)
+        string[] names = [.. schema.SelectMany(NamesOf)];
+        _cells = names.Length;
+        for (var i = 0; i < names.Length; i++)
         {
-            var name = schema[i].Name;
+            var name = names[i];
             if (name.AsSpan().Trim().Length == name.Length)
                 CsvText.Append(_line, name, isFirst: i == 0);
             else
@@ -32,6 +39,12 @@ internal sealed class CsvExportWriter : IExportWriter
         }
         EndLine();
     }
+
+    /// <summary>Returns a column's names in the header: <c>NAME_0</c>, <c>NAME_1</c> and so on for a vector.</summary>
+    public static IEnumerable<string> NamesOf(DatasetColumn column) =>
+        column.Kind is ColumnKind.Vector
+            ? Enumerable.Range(0, column.Shape[0]).Select(i => $"{column.Name}_{i}")
+            : [column.Name];
 
     public void Write(int rows, IReadOnlyList<ColumnBatch> columns)
     {
@@ -41,11 +54,13 @@ internal sealed class CsvExportWriter : IExportWriter
             {
                 if (i > 0)
                     _line.Append(',');
-                if (columns[i].Missing?[row] != true)
+                if (_schema[i].Kind is ColumnKind.Vector)
+                    AppendVector(_schema[i].Shape[0], columns[i], row);
+                else if (columns[i].Missing?[row] != true)
                     AppendValue(_schema[i], columns[i], row);
             }
 
-            if (_line.Length == columns.Count - 1)
+            if (_line.Length == _cells - 1)
                 _line.Insert(0, MissingMark);
             EndLine();
         }
@@ -83,13 +98,27 @@ internal sealed class CsvExportWriter : IExportWriter
         }
     }
 
-    private void AppendNumber(double number)
+    private void AppendVector(int length, ColumnBatch values, int row)
+    {
+        for (var i = 0; i < length; i++)
+        {
+            if (i > 0)
+                _line.Append(',');
+            var element = values.Vectors![(row * length) + i];
+            if (!float.IsNaN(element) && values.Missing?[row] != true)
+                AppendNumber(element);
+        }
+    }
+
+    // Generic, so that a float keeps its own shortest text: 0.1, not 0.10000000149011612.
+    private void AppendNumber<T>(T number)
+        where T : struct, INumberBase<T>
     {
         var text = number.ToString("R", CultureInfo.InvariantCulture);
         CsvText.Append(_line, text, isFirst: true);
 
         // Without a decimal point, readers would infer an integer column.
-        if (double.IsFinite(number) && !text.AsSpan().ContainsAny('.', 'E'))
+        if (T.IsFinite(number) && !text.AsSpan().ContainsAny('.', 'E'))
             _line.Append(".0");
     }
 

@@ -17,17 +17,14 @@ internal sealed class ExportSelection
         _stored = Schema = dataset.Schema;
         _split = options.Split is { } name ? FindSplit(dataset, name) : null;
 
-        if (
+        var names =
             options.Format is DatasetExportFormat.Csv
-            && Schema.FirstOrDefault(column => !ColumnText.IsScalar(column.Kind)) is { } tensor
-        )
-            throw new InvalidInputException(
-                $"{dataset.Id} cannot be exported as CSV: column '{tensor.Name}' is of type {DatasetSchemas.Describe(tensor)}, and a CSV cell holds only one value. Export it as Parquet."
-            );
+                ? CheckCsvNames(dataset)
+                : Schema.Select(column => column.Name).ToHashSet();
 
         if (options.SplitColumn is not { } added)
             return;
-        if (string.IsNullOrWhiteSpace(added) || Schema.Any(column => column.Name == added))
+        if (string.IsNullOrWhiteSpace(added) || names.Contains(added))
             throw new InvalidInputException(
                 $"split-column: {dataset.Id} already has a column named '{added}'. Choose another name."
             );
@@ -47,6 +44,32 @@ internal sealed class ExportSelection
 
         var names = Array.ConvertAll(batch.Splits, string? (each) => DatasetSplits.Names[each]);
         return (batch.Rows, [.. batch.Columns, new ColumnBatch { Texts = names }]);
+    }
+
+    /// <summary>Checks that CSV can hold every column, and returns the names in the header.</summary>
+    private static HashSet<string> CheckCsvNames(DatasetManifest dataset)
+    {
+        HashSet<string> names = [];
+        foreach (var column in dataset.Schema)
+        {
+            var fits =
+                ColumnText.IsScalar(column.Kind)
+                || column
+                    is { Kind: ColumnKind.Vector, Shape: [<= CsvExportWriter.MaxVectorLength] };
+            if (!fits)
+                throw new InvalidInputException(
+                    $"{dataset.Id} cannot be exported as CSV: column '{column.Name}' is of type {DatasetSchemas.Describe(column)}, and CSV holds only single values and vectors of up to {CsvExportWriter.MaxVectorLength:N0} elements. Export it as Parquet."
+                );
+
+            foreach (var name in CsvExportWriter.NamesOf(column))
+            {
+                if (!names.Add(name))
+                    throw new InvalidInputException(
+                        $"{dataset.Id} cannot be exported as CSV: '{name}' is the name of both a column and a vector's element. Export it as Parquet."
+                    );
+            }
+        }
+        return names;
     }
 
     private static byte FindSplit(DatasetManifest dataset, string name) =>
