@@ -99,7 +99,30 @@ internal static class SubscriptionCommand
     )
     {
         var (command, client) = Named(verb, description);
-        return command.Shows(session => action(client(session), session.Stopping), GroupText.Show);
+        return command.Runs(async session =>
+        {
+            var group = await action(client(session), session.Stopping);
+            session.Result(group, () => GroupText.Show(session, group));
+            if (group.Dead > 0 && !session.Json)
+                await ShowLatestDeadLetterAsync(session, client(session), group);
+        });
+    }
+
+    private static async Task ShowLatestDeadLetterAsync(
+        CliSession session,
+        ConsumerGroupClient client,
+        ConsumerGroupSnapshot group
+    )
+    {
+        // Dead letters are listed oldest first.
+        var offset = (int)Math.Min(group.Dead - 1, int.MaxValue);
+        if (await client.DeadAsync(offset, limit: 1, session.Stopping) is not [var letter])
+            return;
+
+        session.Line($"latest dead letter (event {letter.Event.Id}): {letter.Error}");
+        session.Line(
+            $"to list the dead letters: oml topic dead {group.Topic} {group.Group}; add --retry to retry them"
+        );
     }
 
     private static Command Delete()

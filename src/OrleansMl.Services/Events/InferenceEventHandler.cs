@@ -96,10 +96,10 @@ public sealed class InferenceEventHandler(
         CancellationToken cancellationToken
     )
     {
-        var body = EventJson.Instances([.. indexes.Select(i => events[i])], Spec(group).Input);
+        var inputs = ReadInputs([.. indexes.Select(i => events[i])], Spec(group).Input, signature);
         var response = await models.PredictAsync(
             route,
-            new InferenceRequest { Inputs = json.ReadInstances(body, signature, indexes.Length) },
+            new InferenceRequest { Inputs = inputs },
             cancellationToken
         );
         var written = new ArrayBufferWriter<byte>();
@@ -124,6 +124,29 @@ public sealed class InferenceEventHandler(
                     writer.WritePropertyName("prediction");
                     prediction.WriteTo(writer);
                 }
+            );
+        }
+    }
+
+    private IReadOnlyList<InferenceTensor> ReadInputs(
+        LoggedEvent[] events,
+        EventMapping mapping,
+        ModelSignature signature
+    )
+    {
+        var body = EventJson.Instances(events, mapping);
+        try
+        {
+            return json.ReadInstances(body, signature, events.Length);
+        }
+        catch (InvalidInputException error)
+            when (mapping.Fields.Count == 0
+                && error.Message.Contains("unknown input", StringComparison.Ordinal)
+            )
+        {
+            throw new InvalidInputException(
+                $"{error.Message} To ignore an event's other fields, list the model's inputs in the subscription, as input: {{ fields: {{ INPUT: FIELD, … }} }}. Then retry the dead letters.",
+                error
             );
         }
     }

@@ -98,6 +98,37 @@ public sealed class TopicCommandTests
     }
 
     [Fact]
+    public async Task A_subscription_shows_the_error_of_its_latest_dead_letter()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        var letter = new DeadLetter
+        {
+            Id = "0-2",
+            Event = new EventRecord
+            {
+                Id = "e3",
+                Partition = 0,
+                Position = 2,
+                PublishedAt = default,
+            },
+            Tries = 1,
+            Error = "unknown input 'id'",
+            DeadAt = default,
+        };
+        gateway.OnJson("GET", "/api/v1/topics/in/subscriptions/s", Group() with { Dead = 3 });
+        gateway.OnJson(
+            "GET",
+            "/api/v1/topics/in/subscriptions/s/dead",
+            new DeadLetterPage { Letters = [letter] }
+        );
+
+        var run = await CliRun.Of(gateway, "subscription", "show", "in", "s");
+
+        Assert.Contains("latest dead letter (event e3): unknown input 'id'", run.Out);
+        Assert.Equal("?offset=2&limit=1", gateway.Requests.Last().Query);
+    }
+
+    [Fact]
     public async Task Dead_letters_are_tried_again_by_id()
     {
         await using var gateway = await FakeGateway.StartAsync();

@@ -96,6 +96,21 @@ public sealed class InferenceEventHandlerTests(GatewayCluster cluster)
         );
     }
 
+    [Fact]
+    public async Task An_extra_field_is_rejected_with_the_setting_that_ignores_it()
+    {
+        await using var gateway = await TestGateway.StartAsync(cluster);
+        Add("ev-extra");
+        var group = Group("ev-extra", EventInputFormat.Instance);
+
+        var error = await Assert.ThrowsAsync<InvalidInputException>(async () =>
+            await Handler(gateway).HandleAsync(group, [Event("a", """{"age":7,"id":1}""")], Token)
+        );
+
+        Assert.Contains("unknown input 'id'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("input: { fields:", error.Message, StringComparison.Ordinal);
+    }
+
     private static InferenceEventHandler Handler(TestGateway gateway) =>
         ActivatorUtilities.CreateInstance<InferenceEventHandler>(gateway.Services);
 
