@@ -15,6 +15,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
     private long _written;
     private (bool IsRound, long Number) _period;
     private bool _isShown;
+    private bool _hasFolds;
     private double _shownAt = double.NegativeInfinity;
 
     public IReadOnlyList<string> Of(TrainingEvent e)
@@ -35,7 +36,7 @@ internal sealed class RunLines(TimeProvider timeProvider)
         foreach (var point in e.Points)
         {
             if (point.Series == "cross_validation")
-                lines.Add(Describe(NameFold(e.Run.Spec, point), point));
+                AddFold(point);
             else if (point.Series != "step")
                 Add(point);
         }
@@ -57,6 +58,16 @@ internal sealed class RunLines(TimeProvider timeProvider)
         if (lines.Count > 0)
             _written = timeProvider.GetTimestamp();
         return lines;
+
+        void AddFold(MetricPoint point)
+        {
+            if (!_hasFolds && TunesThreshold(e.Run.Spec))
+                lines.Add(
+                    "the folds are scored at threshold 0.5; the final scores use the threshold that is tuned after the last fold"
+                );
+            _hasFolds = true;
+            lines.Add(Describe(NameFold(e.Run.Spec, point), point));
+        }
 
         void Add(MetricPoint point)
         {
@@ -88,6 +99,10 @@ internal sealed class RunLines(TimeProvider timeProvider)
 
     private static string Describe(string label, MetricPoint point) =>
         $"{label}: {TextFormat.Metrics(point.Values)} ({TextFormat.Seconds(point.ElapsedSeconds)})";
+
+    private static bool TunesThreshold(TrainingRunSpec spec) =>
+        TrainingConfigParser.TryParse(spec.Config, out var config, out _)
+        && config.Outputs.Any(output => output.Threshold is { Value: null });
 
     // A fold takes one step for each member of an ensemble.
     private static string NameFold(TrainingRunSpec spec, MetricPoint point) =>

@@ -36,6 +36,14 @@ public sealed class TrainCommandTests
         );
 
         Assert.Equal("fold 2 of 5: rmse 0.5 (1.0 s)", lines[^1]);
+        Assert.DoesNotContain(lines, line => line.Contains("threshold"));
+
+        var tuning = Config.Replace("type: number", "type: binary, threshold: f1");
+        var tuned = new RunLines(TimeProvider.System).Of(
+            Event(1, run with { Spec = run.Spec with { Config = tuning } }, point, point)
+        );
+
+        Assert.Single(tuned, line => line.Contains("folds are scored at threshold 0.5"));
     }
 
     [Fact]
