@@ -128,11 +128,17 @@ internal static class ModelWatchCommands
             ("version", a => $"{a.Version}"),
             ("metric", a => $"{a.Measure}"),
             ("feature", a => a.Feature ?? ""),
-            ("value", a => $"{a.Value:0.####}"),
+            ("value", FormatValue),
             ("threshold", a => $"{a.Bound:0.####}"),
             ("raised", a => TextFormat.Time(a.RaisedAt)),
             ("cleared", a => a.ClearedAt is { } cleared ? TextFormat.Time(cleared) : "")
         );
+
+    // An alert that was cleared for another reason keeps its last value beyond the threshold.
+    private static string FormatValue(AlertSnapshot alert) =>
+        alert is { ClearedAt: not null, Reason: null }
+            ? $"{alert.Value:0.####} (when cleared)"
+            : $"{alert.Value:0.####}";
 
     private static string Measure(FeatureReport feature, WatchMeasure measure) =>
         feature.Measures.TryGetValue(measure, out var value) ? $"{value:0.0000}" : "";

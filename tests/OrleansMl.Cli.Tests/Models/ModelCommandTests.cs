@@ -40,7 +40,19 @@ public sealed class ModelCommandTests : IDisposable
             bound = 0.25,
             raisedAt = "2026-01-01T00:00:00Z",
         };
-        gateway.OnJson("GET", "/api/v1/models/churn/alerts", new[] { alert });
+        var cleared = new
+        {
+            id = "b",
+            model = "churn",
+            version = 1,
+            rule = "inputs-moved",
+            measure = "psi",
+            value = 0.01,
+            bound = 0.25,
+            raisedAt = "2026-01-01T00:00:00Z",
+            clearedAt = "2026-01-01T00:05:00Z",
+        };
+        gateway.OnJson("GET", "/api/v1/models/churn/alerts", new object[] { alert, cleared });
         gateway.OnJson(
             "GET",
             "/api/v1/models/churn/watch",
@@ -90,6 +102,7 @@ public sealed class ModelCommandTests : IDisposable
         Assert.Contains("Output 'y' is not compared.", watch.Out);
         Assert.Equal(0, alerts.Code);
         Assert.Matches("inputs-moved +2 +Psi +age +0.5 +0.25", alerts.Out);
+        Assert.Contains("0.01 (when cleared)", alerts.Out);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed record AlertSnapshot
     [Id(5)]
     public string? Feature { get; init; }
 
-    /// <summary>The latest measurement while the alert was active.</summary>
+    /// <summary>The latest measurement. If a measurement within the threshold cleared the alert, it is that measurement, not the one that raised the alert.</summary>
     [Id(6)]
     public required double Value { get; init; }
 
