@@ -1,3 +1,4 @@
+using System.Text.Json;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Flows;
@@ -24,6 +25,8 @@ internal static class FlowText
                 ("run", f => f.Job ?? ""),
                 ("", f => f.Error ?? "")
             );
+        if (flow.Firings.Any(firing => firing.Job is not null))
+            session.Line("to see a run's steps, and whether it promoted a model: oml work show RUN");
     }
 
     /// <summary>What will run, when and why.</summary>
@@ -58,7 +61,8 @@ internal static class FlowText
                 : ""
         )
         + (step.IsCached ? " (cached result)" : "")
-        + (step.Reason is null ? "" : $": {step.Reason}");
+        + (Outcome(step) is { } outcome ? $": {outcome}" : "")
+        + ((step.Reason ?? ResultOf(step, "reason")) is { } reason ? $": {reason}" : "");
 
     public static string Firing(ScheduleFiring firing) =>
         $"{Word(firing)} (trigger: {Why(firing)})"
@@ -95,6 +99,32 @@ internal static class FlowText
                 }
         );
     }
+
+    /// <summary>Describes the result of a step that trained or promoted a model; null for other steps.</summary>
+    private static string? Outcome(FlowStep step)
+    {
+        if (
+            ResultOf(step, "isPromoted") is { } isPromoted
+            && ResultOf(step, "alias") is { } alias
+            && ResultOf(step, "model") is { } model
+        )
+            return $"{model} was {(isPromoted == "true" ? "" : "not ")}promoted to '{alias}'";
+        if (ResultOf(step, "promoted") is { } promoted && ResultOf(step, "version") is { } version)
+            return promoted == "true" ? $"trained and promoted {version}" : $"trained {version}";
+        return null;
+    }
+
+    // A run may keep only some properties of a step's result.
+    private static string? ResultOf(FlowStep step, string property) =>
+        step.Result is { ValueKind: JsonValueKind.Object } result
+        && result.TryGetProperty(property, out var value)
+            ? value.ValueKind switch
+            {
+                JsonValueKind.String => value.GetString(),
+                JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
+                _ => null,
+            }
+            : null;
 
     private static string Why(ScheduleFiring firing) =>
         firing.Cause ?? (firing.IsManual ? "manual" : TextFormat.Time(firing.Due));

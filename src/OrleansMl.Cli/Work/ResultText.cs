@@ -1,7 +1,9 @@
 using System.Text.Json;
+using OrleansMl.Cli.Flows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Screening;
+using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
@@ -35,6 +37,10 @@ internal static class ResultText
                     session.Line(
                         $"{(anomaly.Blocks ? "blocking anomaly" : "note")}: {anomaly.Text}"
                     );
+                break;
+            case "flow":
+                foreach (var step in Read<FlowRun>(result).Steps)
+                    session.Line(FlowText.Step(step));
                 break;
             case "report":
                 var report = Read<ReportSummary>(result);

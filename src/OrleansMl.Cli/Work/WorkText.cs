@@ -33,7 +33,8 @@ internal static class WorkText
             session.Line(
                 $"reused the result of identical task {same}; pass --again to run it again"
             );
-        if (work.Result is { } result)
+        // The steps of a flow run that is active or has failed are in its checkpoint.
+        if ((work.Result ?? (work.Spec.Kind == "flow" ? work.Checkpoint : null)) is { } result)
             ResultText.Show(session, work.Spec.Kind, result);
         foreach (var file in work.Files)
             session.Line($"file {file.Name}, {TextFormat.Bytes(file.Bytes)}");

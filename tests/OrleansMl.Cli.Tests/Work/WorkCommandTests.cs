@@ -129,6 +129,33 @@ public sealed class WorkCommandTests : IDisposable
         Assert.Equal("42", await File.ReadAllTextAsync(target, Cancel));
     }
 
+    [Fact]
+    public async Task A_flow_run_shows_its_steps_and_whether_it_promoted_the_model()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        const string Result = """
+            {"flow":"f","revision":1,"cause":"by hand","steps":[
+              {"name":"train","phase":"succeeded","result":{"version":"m@2","promoted":false}},
+              {"name":"champion","phase":"succeeded",
+               "result":{"model":"m@2","alias":"champion","isPromoted":false,"reason":"a tie"}}]}
+            """;
+        var work = Work(WorkPhase.Succeeded, 0);
+        gateway.OnJson(
+            "GET",
+            "/api/v1/work/w",
+            work with
+            {
+                Spec = work.Spec with { Kind = "flow" },
+                Result = Result,
+            }
+        );
+
+        var run = await CliRun.Of(gateway, "work", "show", "w");
+
+        Assert.Contains("train: succeeded: trained m@2\n", run.Out);
+        Assert.Contains("champion: succeeded: m@2 was not promoted to 'champion': a tie", run.Out);
+    }
+
     private static WorkSnapshot Work(WorkPhase phase, long done) =>
         new()
         {
