@@ -11,7 +11,7 @@ internal sealed record PipelineStep : ModelCall
 
     [Key("The step's name, unique in the pipeline.")]
     [Text(
-        "a name of 1 to 64 letters, digits, '_' and '-', beginning with a letter, not 'inputs'",
+        "a name of 1 to 64 ASCII letters, digits, '_' and '-', beginning with a letter, not 'inputs'",
         64,
         "^[A-Za-z][A-Za-z0-9_-]*$"
     )]

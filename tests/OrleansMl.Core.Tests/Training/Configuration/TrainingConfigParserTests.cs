@@ -356,7 +356,12 @@ public sealed class TrainingConfigParserTests
     [InlineData(
         "- { name: x, type: number }",
         "- { name: 'a b', type: number }",
-        "expected a name of 1 to 64"
+        "expected a name of 1 to 64 ASCII letters"
+    )]
+    [InlineData(
+        "- { name: x, type: number }",
+        "- { name: Büro, type: number }",
+        "{ name: buero, column: Büro }"
     )]
     [InlineData("- { name: x, type: number }", "- { type: number }", "the key 'name' is missing")]
     [InlineData(

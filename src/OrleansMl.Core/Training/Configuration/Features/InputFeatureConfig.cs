@@ -17,7 +17,7 @@ public sealed record InputFeatureConfig
         "The feature's name. The served model uses this name for the corresponding input. The names of the model weights that belong to this feature also start with this name."
     )]
     [Text(
-        "a name of 1 to 64 letters, digits, '_' and '-', beginning with a letter or '_'",
+        "a name of 1 to 64 ASCII letters, digits, '_' and '-', beginning with a letter or '_' (if the column has another name, write for example { name: buero, column: Büro })",
         64,
         "^[A-Za-z_][A-Za-z0-9_-]*$"
     )]

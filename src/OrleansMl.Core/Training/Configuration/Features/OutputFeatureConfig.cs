@@ -20,7 +20,7 @@ public sealed record OutputFeatureConfig
         "The feature's name. The served model's output has the same name. The names of the feature's parameters use it as a prefix. With several outputs, metric names start with this name, as in label_accuracy."
     )]
     [Text(
-        "a name of 1 to 64 letters, digits and '_', beginning with a letter or '_'",
+        "a name of 1 to 64 ASCII letters, digits and '_', beginning with a letter or '_' (if the column has another name, write for example { name: groesse, column: Größe })",
         64,
         "^[A-Za-z_][A-Za-z0-9_]*$"
     )]
