@@ -16,15 +16,29 @@ internal static class ExplanationText
         {
             var prediction = response.Predictions[i];
             var outputs = prediction.Outputs;
-            session.Line(
-                $"example {i}: {prediction.Label ?? ""} {outputs[$"{Prefix}value"].GetDouble():0.####}, baseline {outputs[$"{Prefix}base"].GetDouble():0.####}"
-            );
+            var values =
+                $"{outputs[$"{Prefix}value"].GetDouble():0.####}, baseline {outputs[$"{Prefix}base"].GetDouble():0.####}";
+            session.Line($"example {i}: {Subject(prediction)}{values}");
             session.Table(
                 Contributions(outputs).OrderByDescending(c => Math.Abs(c.Value)).Take(MaxShown),
                 ("feature", c => c.Feature),
                 ("contribution", c => $"{c.Value:+0.####;-0.####;0}")
             );
         }
+    }
+
+    // The signs depend on the explained class, which need not be the predicted one.
+    private static string Subject(Prediction prediction)
+    {
+        var predicted = prediction.Label is { } label ? $"predicted '{label}'; " : "";
+        if (prediction.Outputs.TryGetValue("explained_class", out var name))
+            return $"{predicted}explained class '{name.GetString()}': ";
+
+        return
+            prediction.Label is not null
+            && prediction.Outputs.TryGetValue($"{Prefix}target", out var target)
+            ? $"{predicted}explained output element {target.GetRawText()}: "
+            : predicted;
     }
 
     private static IEnumerable<(string Feature, double Value)> Contributions(

@@ -46,6 +46,10 @@ internal static class PredictCommand
             "Show each feature's contribution to the prediction. METHOD is occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file."
         );
         explain.AcceptOnlyFromAmong("occlusion", "shapley", "shapley-sampling");
+        var explainedClass = command.Option<string?>(
+            "--class LABEL",
+            "The class that --explain explains. Default: each row's predicted class; for a binary output, true."
+        );
         var samples = command.Option(
             "--samples",
             "Number of sampled feature permutations, for shapley-sampling.",
@@ -75,6 +79,8 @@ internal static class PredictCommand
                 result.AddError("specify exactly one of --row, --file or --images.");
             if (result.GetValue(explain) is not null && result.GetValue(images) is not null)
                 result.AddError("--explain requires --row or --file.");
+            if (result.GetValue(explainedClass) is not null && result.GetValue(explain) is null)
+                result.AddError("--class requires --explain.");
             if (result.GetValue(output) is not null && result.GetValue(file) is null)
                 result.AddError("--output requires --file.");
         });
@@ -133,6 +139,7 @@ internal static class PredictCommand
                             method == "occlusion" ? ExplanationMethod.Occlusion
                             : method == "shapley" ? ExplanationMethod.Shapley
                             : ExplanationMethod.ShapleySampling,
+                        Class = session.Get(explainedClass),
                         Samples = session.Get(samples),
                         Baseline =
                             session.Get(baseline) == "zero"

@@ -5,10 +5,10 @@ namespace OrleansMl.Contracts.Serving;
 /// <summary>A model's prediction for one example, interpreted according to its signature.</summary>
 public sealed record Prediction
 {
-    /// <summary>For classifiers, the most likely class.</summary>
+    /// <summary>For classifiers, the predicted class: the most likely one, unless the model has a decision threshold.</summary>
     public string? Label { get; init; }
 
-    /// <summary>For classifiers, the probability of the most likely class, 0 to 1.</summary>
+    /// <summary>For classifiers, the probability of the predicted class, 0 to 1.</summary>
     public double? Probability { get; init; }
 
     /// <summary>For classifiers, the probability of each class, by label.</summary>

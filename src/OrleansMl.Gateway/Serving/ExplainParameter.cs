@@ -40,6 +40,6 @@ internal static class ExplainParameter
 
     private static InvalidInputException Refused(JsonException error) =>
         new(
-            $"parameters.explain: expected an object with any of method ('occlusion', 'shapley' or 'shapley-sampling'), samples, baseline ('mean' or 'zero'), output, target, seed and patch: {error.Message}"
+            $"parameters.explain: expected an object with any of method ('occlusion', 'shapley' or 'shapley-sampling'), samples, baseline ('mean' or 'zero'), output, class, target, seed and patch: {error.Message}"
         );
 }

@@ -49,6 +49,7 @@ public sealed class PredictCommandTests
     [Theory]
     [InlineData("predict churn --row age=41 --explain", "--explain")]
     [InlineData("predict churn --row age=41 --explain lime", "lime")]
+    [InlineData("predict churn --row age=41 --class true", "--class requires --explain")]
     [InlineData("predict churn --file", "--file")]
     [InlineData("model alias churn champion two", "two")]
     public async Task A_missing_or_malformed_value_is_a_usage_error(string line, string named)
@@ -86,6 +87,7 @@ public sealed class PredictCommandTests
                             explanation_value = 0.75,
                             explanation_base = 0.875,
                             explanation_target = 0,
+                            explained_class = "false",
                         },
                     },
                 },
@@ -101,15 +103,18 @@ public sealed class PredictCommandTests
             "--explain",
             "shapley-sampling",
             "--samples",
-            "8"
+            "8",
+            "--class",
+            "false"
         );
 
         Assert.Equal(0, run.Code);
         Assert.Matches(@"(?s)v\[1\] +-0.5.*v\[0\] +\+0.25.*age +\+0.125", run.Out);
-        Assert.Contains("0.75, baseline 0.875", run.Out);
+        Assert.Contains("predicted 'true'; explained class 'false': 0.75, baseline 0.875", run.Out);
         var sent = Assert.Single(gateway.Requests).Text;
         Assert.Contains("\"method\":\"shapley-sampling\"", sent);
         Assert.Contains("\"samples\":8", sent);
+        Assert.Contains("\"class\":\"false\"", sent);
         Assert.Contains("\"baseline\":\"mean\"", sent);
     }
 

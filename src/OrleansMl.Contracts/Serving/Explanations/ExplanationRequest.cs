@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 /// A request to explain each input row (<c>parameters.explain</c>). The response has these additional outputs:
 /// <c>explanation_INPUT</c> (FP32: the contribution of each feature, element or patch), <c>explanation_value</c> and
 /// <c>explanation_base</c> (the explained output for the row and for the baseline) and <c>explanation_target</c> (INT64: the index of
-/// the explained output element).
+/// the explained output element). For a classifier, <c>explained_class</c> (BYTES) is the label of the explained class.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ExplanationRequest")]
@@ -32,7 +32,7 @@ public sealed record ExplanationRequest
     [Id(3)]
     public string? Output { get; init; }
 
-    /// <summary>The index of the element in the output row, from 0; null selects the largest, which for probabilities is the most likely class.</summary>
+    /// <summary>The index of the element in the output row, from 0; null selects the predicted class, or else the largest element.</summary>
     [Id(4)]
     public int? Target { get; init; }
 
@@ -46,4 +46,11 @@ public sealed record ExplanationRequest
     /// </summary>
     [Id(6)]
     public int? Patch { get; init; }
+
+    /// <summary>
+    /// The label of the class to explain, instead of <see cref="Target"/>. Null selects the predicted class, which follows the decision
+    /// threshold; for a binary output, null selects true.
+    /// </summary>
+    [Id(7)]
+    public string? Class { get; init; }
 }

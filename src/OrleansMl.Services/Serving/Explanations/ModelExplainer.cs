@@ -45,6 +45,7 @@ public sealed class ModelExplainer(
         ArgumentNullException.ThrowIfNull(explain);
         var signature = await signatures.GetAsync(route.Version, cancellationToken);
         var output = Output(route.Version, signature, explain.Output, "explain.output");
+        var classes = new ExplainedClasses(signature, output, explain);
         PlayerMap[] maps = [.. request.Inputs.Select(i => PlayerMap.Of(i, Patch(explain)))];
         var rows = Rows(request.Inputs);
         CheckCost(rows, maps.Sum(map => map.Count), explain);
@@ -58,6 +59,13 @@ public sealed class ModelExplainer(
             explain.Method == ExplanationMethod.Shapley
                 ? await trees.GetAsync(route.Version, cancellationToken)
                 : null;
+        var targets = await classes.TargetsAsync(
+            predictor,
+            route.Version,
+            request.Inputs,
+            rows,
+            cancellationToken
+        );
         var results = new (AttributionResult Result, int Target)[rows];
         for (var r = 0; r < rows; r++)
         {
@@ -79,14 +87,15 @@ public sealed class ModelExplainer(
             if (exact is not null)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                results[r] = exact.Explain(
+                var (scores, element) = exact.Explain(
                     output,
-                    explain.Target,
+                    targets[r],
                     row,
                     [.. row.Select((input, i) => input with { Data = other[i] })],
                     (input, feature) => PlayerOf(request.Inputs, maps, input, feature),
                     maps.Sum(map => map.Count)
                 );
+                results[r] = (classes.Orient(scores, isLogOdds: true), element);
                 continue;
             }
             var runs = new ExplanationRuns(
@@ -94,7 +103,7 @@ public sealed class ModelExplainer(
                 route.Version,
                 output,
                 new RowPerturbation(row, other, maps),
-                explain.Target,
+                targets[r],
                 batch,
                 cancellationToken
             );
@@ -108,13 +117,18 @@ public sealed class ModelExplainer(
                         explain.Seed,
                         runs.ValuesAsync
                     );
-            results[r] = (result, runs.Target!.Value);
+            results[r] = (classes.Orient(result, isLogOdds: false), runs.Target!.Value);
         }
         // Only a model that was trained here gives FP64 because of a large target; explanations of imported ones stay FP32.
         var isLarge =
             signature.Inputs.Any(input => input.Kind is not null)
             && signature.Outputs.Any(o => o.Name == output && o.Datatype == "FP64");
-        return Outputs(signature, request.Inputs, maps, results, isLarge);
+        InferenceTensor[] outputs =
+        [
+            .. Outputs(signature, request.Inputs, maps, results, isLarge),
+            .. classes.Outputs([.. results.Select(explained => explained.Target)]),
+        ];
+        return outputs;
     }
 
     /// <summary>The player of a feature that trees get of an input: of a vector that of its element, else the input itself.</summary>

@@ -46,6 +46,66 @@ public sealed class ModelExplainerTests
         Near([0f], Floats(outputs, "explanation_base"));
     }
 
+    [Theory]
+    [InlineData(null, "1", 0.3f)]
+    [InlineData("0", "0", -0.3f)]
+    public async Task The_served_label_is_explained_unless_another_class_is_requested(
+        string? requested,
+        string expected,
+        float contribution
+    )
+    {
+        // Class 1 has the probability x, and is served from 0.1 on, although class 0 is more probable.
+        var signature = Signature(("x", "FP32", [-1, 1])) with
+        {
+            ClassLabels = ["0", "1"],
+            Outputs =
+            [
+                new TensorSignature
+                {
+                    Name = "y",
+                    Datatype = "INT64",
+                    Shape = [-1],
+                    Threshold = new DecisionThreshold
+                    {
+                        Value = 0.1f,
+                        PositiveClass = "1",
+                        PositiveIndex = 1,
+                        Reason = "",
+                    },
+                },
+                new TensorSignature
+                {
+                    Name = "y_probabilities",
+                    Datatype = "FP32",
+                    Shape = [-1, 2],
+                },
+            ],
+        };
+        var explainer = Explainer(
+            signature,
+            request =>
+            {
+                var xs = MemoryMarshal.Cast<byte, float>(request.Inputs[0].Data.Span).ToArray();
+                return request.Outputs is ["y"]
+                    ? WatchWorld.Data("y", "INT64", BitConverter.GetBytes(1L), 1, 1)
+                    : Vector(xs.Select(x => new[] { 1 - x, x }).ToArray());
+            }
+        );
+        float[] row = [0.3f];
+
+        var outputs = await explainer.ExplainAsync(
+            Route,
+            Request(Vector(row)),
+            new ExplanationRequest { Baseline = ExplanationBaseline.Zero, Class = requested },
+            TestContext.Current.CancellationToken
+        );
+
+        Near([contribution], Floats(outputs, "explanation_x"));
+        var name = outputs.Single(o => o.Name == "explained_class");
+        Assert.Equal(expected, System.Text.Encoding.UTF8.GetString(name.Data.Span[4..]));
+    }
+
     [Fact]
     public async Task Exact_values_are_there_of_trees_alone()
     {
