@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -25,6 +26,19 @@ internal static class ExplanationText
                 ("contribution", c => $"{c.Value:+0.####;-0.####;0}")
             );
         }
+    }
+
+    /// <summary>Prints how to read the contributions in an explained table.</summary>
+    public static void NoteTable(CliSession session, ExplanationRequest explain)
+    {
+        if (explain.Method is ExplanationMethod.Shapley)
+            session.Note(
+                "note: for a classifier, the values are raw scores (log-odds for two classes)."
+            );
+        if (explain.Class is null)
+            session.Note(
+                "note: for a classifier, each row's contributions refer to its explained_class. To explain one class in all rows, add --class LABEL."
+            );
     }
 
     // The signs depend on the explained class, which need not be the predicted one.

@@ -43,7 +43,7 @@ internal static class PredictCommand
         index.AllowMultipleArgumentsPerToken = true;
         var explain = command.Option<string?>(
             "--explain METHOD",
-            "Show each feature's contribution to the prediction. METHOD is occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file."
+            "Show each feature's contribution to the prediction. METHOD is occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file. A table gets one contribution column per input (per-row SHAP values)."
         );
         explain.AcceptOnlyFromAmong("occlusion", "shapley", "shapley-sampling");
         var explainedClass = command.Option<string?>(
@@ -67,6 +67,7 @@ internal static class PredictCommand
             "oml predict churn --file customers.csv --output scored.csv",
             "oml predict churn@champion --file customers.json --json",
             "oml predict churn --row age=41 city=Oslo --explain shapley-sampling",
+            "oml predict churn --file customers.csv --explain shapley-sampling --output explained.csv",
             "oml predict fashion --images t10k-images-idx3-ubyte.gz --index 0 1 2"
         );
         command.Validates(result =>
@@ -93,6 +94,21 @@ internal static class PredictCommand
                 IReadOnlyList<int> wanted = session.Get(index) is { Length: > 0 } some ? some : [0];
                 return await ImagesAsync(session, client, path, wanted);
             }
+            var explanation = session.Get(explain) is { } method
+                ? new ExplanationRequest
+                {
+                    Method =
+                        method == "occlusion" ? ExplanationMethod.Occlusion
+                        : method == "shapley" ? ExplanationMethod.Shapley
+                        : ExplanationMethod.ShapleySampling,
+                    Class = session.Get(explainedClass),
+                    Samples = session.Get(samples),
+                    Baseline =
+                        session.Get(baseline) == "zero"
+                            ? ExplanationBaseline.Zero
+                            : ExplanationBaseline.Mean,
+                }
+                : null;
             IReadOnlyList<IReadOnlyDictionary<string, object?>> instances;
             if (session.Get(file) is not { } source)
             {
@@ -109,13 +125,9 @@ internal static class PredictCommand
                     : TablePredictions.StartsLikeJson(text);
                 if (!isJson || session.Get(output) is not null)
                 {
-                    if (session.Get(explain) is not null)
-                        throw new InvalidInputException(
-                            "--explain: requires --row or a JSON --file; explanations are not available for table files."
-                        );
-                    return await TablePredictions.RunAsync(
+                    var code = await TablePredictions.RunAsync(
                         session,
-                        client,
+                        explanation is null ? client : client.WithExplainedTables(explanation),
                         text is null
                             ? () => File.OpenRead(source)
                             : () => new MemoryStream(Encoding.UTF8.GetBytes(text)),
@@ -123,34 +135,21 @@ internal static class PredictCommand
                         table(session),
                         session.Get(output)
                     );
+                    if (explanation is not null && code == ExitCodes.Done)
+                        ExplanationText.NoteTable(session, explanation);
+                    return code;
                 }
                 instances = Instances.Parse(
                     text ?? await File.ReadAllTextAsync(source, session.Stopping),
                     source
                 );
             }
-            if (session.Get(explain) is { } method)
+            if (explanation is not null)
             {
-                var explained = await client.ExplainAsync(
-                    instances,
-                    new ExplanationRequest
-                    {
-                        Method =
-                            method == "occlusion" ? ExplanationMethod.Occlusion
-                            : method == "shapley" ? ExplanationMethod.Shapley
-                            : ExplanationMethod.ShapleySampling,
-                        Class = session.Get(explainedClass),
-                        Samples = session.Get(samples),
-                        Baseline =
-                            session.Get(baseline) == "zero"
-                                ? ExplanationBaseline.Zero
-                                : ExplanationBaseline.Mean,
-                    },
-                    session.Stopping
-                );
+                var explained = await client.ExplainAsync(instances, explanation, session.Stopping);
                 session.Result(explained, () => ExplanationText.Show(session, explained));
                 var isClassifier = explained.Predictions.Any(p => p.Probability is not null);
-                if (method == "shapley" && isClassifier && !session.Json)
+                if (explanation.Method is ExplanationMethod.Shapley && isClassifier && !session.Json)
                     session.Line("Values are raw scores (log-odds for two classes).");
                 if (explained.Features is { } features && !session.Json)
                     session.Line($"{features}");

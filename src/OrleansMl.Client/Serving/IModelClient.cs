@@ -54,6 +54,9 @@ public interface IModelClient
     /// <inheritdoc cref="ModelClient.WithUnmonitoredTables"/>
     IModelClient WithUnmonitoredTables();
 
+    /// <inheritdoc cref="ModelClient.WithExplainedTables"/>
+    IModelClient WithExplainedTables(ExplanationRequest explain);
+
     /// <inheritdoc cref="ModelClient.PredictFileAsync"/>
     Task<FileAnswers> PredictFileAsync(
         Func<Stream> open,

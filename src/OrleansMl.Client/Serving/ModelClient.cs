@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -44,6 +45,8 @@ public sealed class ModelClient : IModelClient
 
     private bool IsUnmonitored { get; init; }
 
+    private string? ExplainQuery { get; init; }
+
     /// <summary>
     /// Returns a client for scoring files and datasets that include a ground-truth column. If an imported model has no column names, the
     /// ground-truth column is skipped and the remaining columns are matched by position.
@@ -54,6 +57,7 @@ public sealed class ModelClient : IModelClient
         {
             Target = column,
             IsUnmonitored = IsUnmonitored,
+            ExplainQuery = ExplainQuery,
         };
 
     IModelClient IModelClient.WithTarget(string column) => WithTarget(column);
@@ -67,9 +71,29 @@ public sealed class ModelClient : IModelClient
         {
             Target = Target,
             IsUnmonitored = true,
+            ExplainQuery = ExplainQuery,
         };
 
     IModelClient IModelClient.WithUnmonitoredTables() => WithUnmonitoredTables();
+
+    /// <summary>
+    /// Returns a client that also explains each row of the files and datasets that it scores. A CSV result gains the columns
+    /// <c>explained_class</c> (for a classifier), <c>explained_value</c>, <c>base_value</c> and one <c>contribution_COLUMN</c> per input.
+    /// </summary>
+    /// <param name="explain">The method and its options.</param>
+    public ModelClient WithExplainedTables(ExplanationRequest explain)
+    {
+        ArgumentNullException.ThrowIfNull(explain);
+        return new(_transport, _inference, _models, Name, Reference)
+        {
+            Target = Target,
+            IsUnmonitored = IsUnmonitored,
+            ExplainQuery = JsonSerializer.Serialize(explain, ContractsJson.Options),
+        };
+    }
+
+    IModelClient IModelClient.WithExplainedTables(ExplanationRequest explain) =>
+        WithExplainedTables(explain);
 
     /// <summary>Runs the model on input tensors, whose names must match the model's signature.</summary>
     /// <param name="inputs">All the model's inputs; the first dimension is the batch.</param>
@@ -219,6 +243,7 @@ public sealed class ModelClient : IModelClient
             .With("name", name)
             .With("target", Target)
             .With("unmonitored", IsUnmonitored ? "true" : null)
+            .With("explain", ExplainQuery)
             .WithTable(options);
         return await FileAnswers.OfAsync(
             await _transport.SendAsync(
@@ -260,6 +285,7 @@ public sealed class ModelClient : IModelClient
             .With("split", split)
             .With("target", Target)
             .With("unmonitored", IsUnmonitored ? "true" : null)
+            .With("explain", ExplainQuery)
             .Call(HttpMethod.Post) with
         {
             Accept = "application/x-ndjson",

@@ -38,6 +38,13 @@ internal static class ExplainParameter
         }
     }
 
+    /// <summary>Reads a query parameter, which is a method's name or the object's JSON; null for null.</summary>
+    /// <exception cref="InvalidInputException">It is neither.</exception>
+    public static ExplanationRequest? OfQuery(string? text) =>
+        text is null
+            ? null
+            : OfText(text.StartsWith('{') ? text : JsonSerializer.Serialize(new { method = text }));
+
     private static InvalidInputException Refused(JsonException error) =>
         new(
             $"parameters.explain: expected an object with any of method ('occlusion', 'shapley' or 'shapley-sampling'), samples, baseline ('mean' or 'zero'), output, class, target, seed and patch: {error.Message}"

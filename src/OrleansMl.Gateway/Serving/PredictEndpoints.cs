@@ -22,6 +22,9 @@ internal static class PredictEndpoints
     private const string UnmonitoredHelp =
         "If true, monitoring and the payload log skip the rows. Has no effect without the train permission.";
 
+    private const string ExplainHelp =
+        "Adds each input's contribution to the prediction. Either a method (occlusion, shapley or shapley-sampling), or the JSON object of parameters.explain.";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var models = routes
@@ -72,6 +75,7 @@ internal static class PredictEndpoints
             .TakesQuery("format", "The file format, if the name does not indicate it.")
             .TakesQuery("target", TargetHelp)
             .TakesQuery("unmonitored", UnmonitoredHelp)
+            .TakesQuery("explain", ExplainHelp)
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -87,6 +91,7 @@ internal static class PredictEndpoints
             .TakesQuery("format", "The file format, if the name does not indicate it.")
             .TakesQuery("target", TargetHelp)
             .TakesQuery("unmonitored", UnmonitoredHelp)
+            .TakesQuery("explain", ExplainHelp)
             .TakesTableKeys()
             .Accepts<Stream>("text/csv", "application/octet-stream", "*/*")
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
@@ -125,6 +130,7 @@ internal static class PredictEndpoints
             .TakesQuery("split", "train, validation or test; default: all rows.")
             .TakesQuery("target", TargetHelp)
             .TakesQuery("unmonitored", UnmonitoredHelp)
+            .TakesQuery("explain", ExplainHelp)
             .TakesNoBody()
             .Produces<string>(StatusCodes.Status200OK, "text/csv", "application/x-ndjson");
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Serving.Prediction;
@@ -22,8 +23,15 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 
     private bool IsUnmonitored { get; init; }
 
+    private ExplanationRequest? Explain { get; init; }
+
     /// <summary>Returns an instance whose calls are not live traffic, so monitoring and the payload log skip them.</summary>
-    public ScoringCalls WithoutMonitoring() => new(models, time) { IsUnmonitored = true };
+    public ScoringCalls WithoutMonitoring() =>
+        new(models, time) { IsUnmonitored = true, Explain = Explain };
+
+    /// <summary>Returns an instance whose calls also return the outputs of an explanation.</summary>
+    public ScoringCalls WithExplanation(ExplanationRequest explain) =>
+        new(models, time) { IsUnmonitored = IsUnmonitored, Explain = explain };
 
     /// <summary>Work that blocks or loops over tensors, on a thread of its own.</summary>
     public static Task<T> OffPoolAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
@@ -86,7 +94,11 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
                     new InferenceRequest
                     {
                         Inputs = inputs,
-                        Parameters = new InferenceParameters { Priority = Lowest },
+                        Parameters = new InferenceParameters
+                        {
+                            Priority = Lowest,
+                            Explain = Explain,
+                        },
                     },
                     cancellationToken
                 );

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 
@@ -147,6 +148,30 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         (await silo.Oml("predict", "file-codes", "--file", rows, "--output", output)).Done();
         Assert.Equal(answered.Out, await File.ReadAllTextAsync(output, Cancel));
 
+        // 5,000 samples cost 5,002 evaluations per row, so these rows exceed the limit of a single request.
+        var explained = await silo.Oml(
+            "predict",
+            "file-codes",
+            "--file",
+            rows,
+            "--explain",
+            "shapley-sampling",
+            "--samples",
+            "5000",
+            "--class",
+            "right"
+        );
+        lines = explained.Done().Out.Split("\r\n");
+        Assert.EndsWith(
+            "_probability,explained_class,explained_value,base_value,contribution_code,contribution_weight,note",
+            lines[0]
+        );
+        Assert.Contains("5 rows, 1 without a prediction", explained.Error);
+        var cells = lines[5].Split(',');
+        Assert.Equal("right", cells[5]);
+        Assert.Equal(Number(cells[4]), Number(cells[6]), 1e-4);
+        Assert.Equal(Number(cells[6]), cells[7..10].Sum(Number), 1e-4);
+
         var unusable = silo.Scratch("unusable.csv");
         await File.WriteAllTextAsync(unusable, "code,weight\n101,heavy\n", Cancel);
         (await silo.Oml("predict", "file-codes", "--file", unusable)).Ended(1);
@@ -193,6 +218,8 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
                 .Out.Replace("7.0", "7", StringComparison.Ordinal)
         );
     }
+
+    private static double Number(string cell) => double.Parse(cell, CultureInfo.InvariantCulture);
 
     private async Task TrainAsync(string name)
     {

@@ -17,11 +17,13 @@ internal sealed class CsvRows : IRowFormat
     private readonly List<string> _names;
     private readonly StringBuilder _text = new();
 
-    public CsvRows(ModelSignature signature, TableInputs inputs)
+    public CsvRows(ModelSignature signature, TableInputs inputs, bool isExplained)
     {
         _signature = signature;
         _inputs = inputs;
         _answers = PredictionColumn.Of(signature);
+        if (isExplained)
+            _answers = [.. _answers, .. PredictionColumn.OfExplanation(signature)];
         _names = [.. inputs.Columns.Skip(inputs.Written).Select(column => column.Name)];
         var taken = _names.ToHashSet();
         foreach (var name in _answers.Select(answer => answer.Name).Append(Note))

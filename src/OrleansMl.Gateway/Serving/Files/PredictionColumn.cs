@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Files;
@@ -31,6 +32,9 @@ internal sealed class PredictionColumn
     /// <summary>Whether the column shows an imported classifier's label, or that label's probability.</summary>
     private bool ShowsClass { get; init; }
 
+    /// <summary>Whether to take the last output of its name: an input named <c>value</c> or <c>base</c> has an earlier one.</summary>
+    private bool TakesLast { get; init; }
+
     /// <summary>The columns of a model's answers.</summary>
     public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
         signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
@@ -42,6 +46,27 @@ internal sealed class PredictionColumn
                 ),
             ]
             : OfOutputs(signature);
+
+    /// <summary>The columns of an explanation: the explained class, its value for the row and for the baseline, and each input's contribution.</summary>
+    public static IEnumerable<PredictionColumn> OfExplanation(ModelSignature signature)
+    {
+        if (
+            signature.ClassLabels.Count > 0
+            || signature.Outputs.Any(o => o.Name.EndsWith("_probability", StringComparison.Ordinal))
+        )
+            yield return Plain("explained_class", "explained_class", takesLast: true);
+        yield return Plain("explained_value", "explanation_value", takesLast: true);
+        yield return Plain("base_value", "explanation_base", takesLast: true);
+        foreach (var input in PackedInputs.Expand(signature).Inputs)
+            yield return Plain(
+                $"contribution_{input.Column ?? input.Name}",
+                $"explanation_{input.Name}",
+                takesLast: false
+            );
+    }
+
+    private static PredictionColumn Plain(string name, string output, bool takesLast) =>
+        new(name, output, labels: [], isProbability: false) { TakesLast = takesLast };
 
     private static PredictionColumn OfImportedClassifier(
         TensorSignature output,
@@ -92,7 +117,9 @@ internal sealed class PredictionColumn
 
     /// <summary>The rows of its output.</summary>
     public TensorRows? Find(IReadOnlyList<TensorRows> outputs) =>
-        outputs.FirstOrDefault(output => output.Tensor.Name == _output);
+        TakesLast
+            ? outputs.LastOrDefault(output => output.Tensor.Name == _output)
+            : outputs.FirstOrDefault(output => output.Tensor.Name == _output);
 
     /// <summary>An example's value.</summary>
     public string Text(TensorRows output, int row, PredictedClasses? classes)

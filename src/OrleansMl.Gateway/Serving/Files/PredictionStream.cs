@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Rows;
@@ -53,7 +54,8 @@ internal sealed class PredictionStream(
         if (rowInputs.Mapping.Note is { } note)
             table = table with { Reading = [note.ReplaceLineEndings(" "), .. table.Reading] };
 
-        var calls = _calls;
+        var explain = ExplainParameter.OfQuery(QueryReading.Text(context.Request, "explain"));
+        var calls = explain is null ? _calls : _calls.WithExplanation(explain);
         if (QueryReading.Flag(context.Request, "unmonitored"))
         {
             // Applications must not evade the payload log. Trainers can already run unmonitored evaluation tasks.
@@ -66,7 +68,7 @@ internal sealed class PredictionStream(
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
-            : new CsvRows(rowInputs.Signature, inputs);
+            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null);
         var route = await models.RouteAsync(
             new InferenceCall(version.Name, $"{version.Version}", Caller: "file"),
             aborted
@@ -79,7 +81,10 @@ internal sealed class PredictionStream(
         await foreach (var (batch, wanted) in table.Read(inputs.Columns))
         {
             var joined = await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted);
-            foreach (var rows in wanted.Chunk(BatchRows))
+            var step = explain is null
+                ? BatchRows
+                : ExplainedRows(inputs.Read(batch, joined, [.. wanted.Take(BatchRows)]), explain);
+            foreach (var rows in wanted.Chunk(step))
             {
                 var read = inputs.Read(batch, joined, rows);
                 if (read.Rows.Length > 0)
@@ -122,6 +127,12 @@ internal sealed class PredictionStream(
             await output.FlushAsync(aborted);
         }
     }
+
+    // Each call must stay within the cost limit of an explanation.
+    private int ExplainedRows(InputRows sample, ExplanationRequest explain) =>
+        sample.Rows.Length == 0
+            ? 1
+            : Math.Min(BatchRows, models.RowsPerExplanation(sample.Tensors, explain));
 
     // The counts go into a header, because CSV has no place for them: this pass reads only keys and timestamps.
     private static async Task<FeatureJoinSummary?> SummarizeAsync(

@@ -131,6 +131,19 @@ public sealed class ModelExplainer(
         return outputs;
     }
 
+    /// <summary>Returns how many rows with these inputs one request can explain within the cost limit; at least 1.</summary>
+    internal int RowsPerRequest(IReadOnlyList<InferenceTensor> inputs, ExplanationRequest explain)
+    {
+        var players = inputs.Sum(input => PlayerMap.Of(input, Patch(explain)).Count);
+        var each = Math.Max(1, EvaluationsPerRow(players, explain));
+        return (int)Math.Max(1, options.Value.MaxEvaluations / each);
+    }
+
+    private static long EvaluationsPerRow(int players, ExplanationRequest explain) =>
+        explain.Method == ExplanationMethod.Occlusion ? players + 2L
+        : explain.Method == ExplanationMethod.Shapley ? TreeRuns
+        : ((long)explain.Samples * (players - 1)) + 2;
+
     /// <summary>The player of a feature that trees get of an input: of a vector that of its element, else the input itself.</summary>
     private static int PlayerOf(
         IReadOnlyList<InferenceTensor> inputs,
@@ -210,10 +223,7 @@ public sealed class ModelExplainer(
             throw new InvalidInputException(
                 $"explain: expected at most {limits.MaxPlayers} features per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}. Each tensor element or image patch counts as a feature. To reduce the count, increase the patch size."
             );
-        var each =
-            explain.Method == ExplanationMethod.Occlusion ? players + 2L
-            : explain.Method == ExplanationMethod.Shapley ? TreeRuns
-            : ((long)explain.Samples * (players - 1)) + 2;
+        var each = EvaluationsPerRow(players, explain);
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
                 $"explain: the request needs {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). The request has {rows} rows, each with {players} features to explain. Use fewer rows or fewer 'samples'. For images, a larger 'patch' size gives fewer features."

@@ -68,6 +68,13 @@ public sealed class ModelPredictor(
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
 
+    /// <summary>Returns how many rows with these inputs one request can explain within the cost limit; at least 1.</summary>
+    /// <exception cref="Contracts.InvalidInputException">The inputs cannot be split into features.</exception>
+    public int RowsPerExplanation(
+        IReadOnlyList<InferenceTensor> inputs,
+        ExplanationRequest explain
+    ) => explainer?.RowsPerRequest(inputs, explain) ?? 1;
+
     /// <summary>Routes a request whose tensors were packed for the given inputs, and runs the selected version with its own column order.</summary>
     internal async ValueTask<InferenceResponse> PredictAsync(
         InferenceCall call,
