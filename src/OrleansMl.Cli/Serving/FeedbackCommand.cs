@@ -19,7 +19,7 @@ internal static class FeedbackCommand
         var model = command.Argument<string>("MODEL", "The model's name.");
         var prediction = command.Option<string?>(
             "--prediction ID",
-            "The prediction ID, from the response's X-Prediction-Id header."
+            "The prediction ID, as printed by oml predict or returned in the X-Prediction-Id header."
         );
         var value = command.Option<double?>(
             "--value",

@@ -151,6 +151,8 @@ internal static class PredictCommand
                 var isClassifier = explained.Predictions.Any(p => p.Probability is not null);
                 if (explanation.Method is ExplanationMethod.Shapley && isClassifier && !session.Json)
                     session.Line("Values are raw scores (log-odds for two classes).");
+                if (!session.Json)
+                    ShowPredictionId(session, explained);
                 if (explained.Features is { } features && !session.Json)
                     session.Line($"{features}");
                 return ExitCodes.Done;
@@ -235,11 +237,18 @@ internal static class PredictCommand
                     ]
             )
         );
+        ShowPredictionId(session, response);
         if (response.Features is { } features)
             session.Line($"{features}");
         for (var i = 0; i < response.Predictions.Count; i++)
             foreach (var note in response.Predictions[i].Notes)
                 session.Line($"note: example {i}: {note}");
+    }
+
+    private static void ShowPredictionId(CliSession session, PredictionResponse response)
+    {
+        if (response.PredictionId is { } id)
+            session.Line($"prediction ID for oml feedback: {id}");
     }
 
     /// <summary>The answers of a model with several outputs; null where the only one says it all.</summary>

@@ -9,6 +9,12 @@ public sealed record PredictionResponse
     /// <summary>The version that served the request.</summary>
     public required int Version { get; init; }
 
+    /// <summary>
+    /// The ID for reporting these predictions' outcomes, as in the header <c>X-Prediction-Id</c>; null if no traffic policy routed the
+    /// request.
+    /// </summary>
+    public string? PredictionId { get; init; }
+
     /// <summary>The feature store snapshot from which features were read; null if the model uses none or the caller sent them all.</summary>
     public long? FeatureSnapshot { get; init; }
 

@@ -220,7 +220,15 @@ internal sealed class InferenceService(
         try
         {
             if (format is null)
-                PredictionWriter.Write(json, response, signature, parsed.Unseen);
+                PredictionWriter.Write(
+                    json,
+                    response,
+                    signature,
+                    parsed.Unseen,
+                    route.Prediction.IsNone
+                        ? null
+                        : context.Response.Headers[PredictionHeader].ToString()
+                );
             else
                 format.Write(json, response, signature, parsed.Unseen);
         }

@@ -17,17 +17,21 @@ internal static class PredictionWriter
     /// <param name="response">The model's.</param>
     /// <param name="signature">Of the version that answered.</param>
     /// <param name="unseen">Categories that training never saw, in the examples' order.</param>
+    /// <param name="predictionId">The ID for reporting outcomes; null if there is none.</param>
     public static void Write(
         IBufferWriter<byte> target,
         InferenceResponse response,
         ModelSignature signature,
-        IReadOnlyList<CellNote> unseen
+        IReadOnlyList<CellNote> unseen,
+        string? predictionId = null
     )
     {
         using var writer = new Utf8JsonWriter(target, Options);
         writer.WriteStartObject();
         writer.WriteString("model"u8, response.Model);
         writer.WriteNumber("version"u8, response.Version);
+        if (predictionId is not null)
+            writer.WriteString("predictionId"u8, predictionId);
         if (response.FeatureSnapshot is { } snapshot)
             writer.WriteNumber("featureSnapshot"u8, snapshot);
         if (response.Features is { } features)
