@@ -35,6 +35,9 @@ internal sealed class CsvRows : IRowFormat
         }
     }
 
+    /// <summary>Whether predicted numbers get a decimal comma, like the cells that are copied from the file.</summary>
+    public bool HasDecimalComma { get; init; }
+
     public string ContentType => "text/csv; charset=utf-8";
 
     public void WriteHead(IBufferWriter<byte> target)
@@ -61,13 +64,7 @@ internal sealed class CsvRows : IRowFormat
                     i == _inputs.Written
                 );
             for (var i = 0; i < found.Length; i++)
-                CsvText.Append(
-                    _text,
-                    answer < 0 || found[i] is not { } output
-                        ? ""
-                        : _answers[i].Text(output, answer, classes),
-                    false
-                );
+                AppendPrediction(_answers[i], found[i], answer, classes);
             CsvText.Append(
                 _text,
                 refused is null
@@ -77,6 +74,27 @@ internal sealed class CsvRows : IRowFormat
             );
             Flush(target);
         }
+    }
+
+    private void AppendPrediction(
+        PredictionColumn column,
+        TensorRows? output,
+        int answer,
+        PredictedClasses? classes
+    )
+    {
+        if (answer < 0 || output is null)
+        {
+            _text.Append(',');
+            return;
+        }
+
+        var text = column.Text(output, answer, classes);
+        // CsvText would guard -1,5E-05 as a formula.
+        if (HasDecimalComma && column.IsNumber(output))
+            _text.Append(",\"").Append(text.Replace('.', ',')).Append('"');
+        else
+            CsvText.Append(_text, text, false);
     }
 
     private void Flush(IBufferWriter<byte> target)

@@ -68,7 +68,10 @@ internal sealed class PredictionStream(
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
-            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null);
+            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null)
+            {
+                HasDecimalComma = table.HasDecimalComma,
+            };
         var route = await models.RouteAsync(
             new InferenceCall(version.Name, $"{version.Version}", Caller: "file"),
             aborted
