@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Traffic;
 
@@ -32,9 +33,7 @@ internal static class TrafficText
             ("P(best)", a => Number(a.BestProbability))
         );
         foreach (var shadow in traffic.Shadows)
-            session.Line(
-                $"shadow {shadow.Shadow} of {shadow.Version}: {shadow.Compared} compared, {shadow.AgreeingRows} of {shadow.Rows} rows agree, {shadow.Mismatched} mismatched, {shadow.Failed} failed, {shadow.Dropped} dropped"
-            );
+            Show(session, shadow);
         if (traffic.Canary is { } canary)
             session.Line(
                 $"canary {canary.Candidate} against stable version {canary.Stable}: {Phase(canary.Phase)}, step {CanaryWait.FormatStep(canary, traffic.Policy.Canary?.Steps.Count)}, traffic fraction {TextFormat.Number(canary.Share)} since {TextFormat.Time(canary.Since)}{(canary.Reason.Length > 0 ? $": {canary.Reason}" : "")}"
@@ -67,6 +66,31 @@ internal static class TrafficText
             ("significant", m => m.Significant ? "yes" : "no")
         );
     }
+
+    private static void Show(CliSession session, ShadowTally shadow)
+    {
+        session.Line(
+            $"shadow {shadow.Shadow} of {shadow.Version}: {shadow.Compared} requests compared, {shadow.Failed} failed, {shadow.Dropped} dropped"
+        );
+        if (shadow.Mismatched > 0)
+            session.Line(
+                $"  {shadow.Mismatched} mismatched: their outputs differ in name, type or shape"
+            );
+        if (shadow.Rows > 0)
+            session.Line($"  {shadow.AgreeingRows} of {shadow.Rows} rows agree");
+        if (shadow.Numbers > 0)
+            session.Line(
+                $"  absolute difference of numeric outputs: mean {Digits(shadow.Distance / shadow.Numbers)}, largest {Digits(shadow.LargestDistance)}"
+            );
+        if (shadow.Compared > 0)
+            session.Line(
+                $"  mean latency: {Milliseconds(shadow.Seconds / shadow.Compared)} on version {shadow.Version}, {Milliseconds(shadow.ShadowSeconds / shadow.Compared)} on the shadow"
+            );
+    }
+
+    // Significant digits, so that a small value is not shown as 0.
+    private static string Digits(double value) =>
+        value.ToString(Math.Abs(value) < 1000 ? "G4" : "G7", CultureInfo.InvariantCulture);
 
     private static string Phase(CanaryPhase phase) =>
         phase switch

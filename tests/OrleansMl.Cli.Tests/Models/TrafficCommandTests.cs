@@ -26,6 +26,20 @@ public sealed class TrafficCommandTests : IDisposable
                     meanSeconds = 0.0125,
                 },
             },
+            shadows = new[]
+            {
+                new
+                {
+                    version = 7,
+                    shadow = 8,
+                    compared = 2,
+                    numbers = 4,
+                    distance = 9.24,
+                    largestDistance = 5,
+                    seconds = 0.004,
+                    shadowSeconds = 0.006,
+                },
+            },
             canary = new
             {
                 phase = "running",
@@ -60,6 +74,9 @@ public sealed class TrafficCommandTests : IDisposable
         Assert.Matches("7 +1,200 +2 +12.5 ms", run.Out);
         Assert.Contains("canary 7 against stable version 6: running, step 2,", run.Out);
         Assert.Contains("step: held long enough (canary)", run.Out);
+        Assert.Contains("mean 2.31, largest 5", run.Out);
+        Assert.Contains("2 ms on version 7, 3 ms on the shadow", run.Out);
+        Assert.DoesNotContain("rows agree", run.Out);
     }
 
     [Fact]
