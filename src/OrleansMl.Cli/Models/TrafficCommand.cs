@@ -113,25 +113,47 @@ internal static class TrafficCommand
     {
         var command = new Command("compare", "Compare two versions with significance tests.");
         var model = Model(command);
-        var baseline = command.Option<int?>("--baseline VERSION", "The baseline version.");
-        var candidate = command.Option<int?>("--candidate VERSION", "The candidate version.");
+        var baseline = command.Option<string?>(
+            "--baseline REF",
+            "The baseline: a version number, an alias or 'latest'."
+        );
+        var candidate = command.Option<string?>(
+            "--candidate REF",
+            "The candidate: a version number, an alias or 'latest'."
+        );
         var confidence = command.Option(
             "--confidence",
             "Confidence level, 0.5 to 0.9999.",
             otherwise: 0.95
         );
         command.Examples("oml model traffic compare fashion --baseline 6 --candidate 7");
-        return command.Shows(
-            session =>
-                session.Client.Models.CompareTrafficAsync(
-                    session.Get(model),
-                    session.Get(baseline),
-                    session.Get(candidate),
-                    session.Get(confidence),
-                    session.Stopping
-                ),
-            TrafficText.Show
-        );
+        return command.Runs(async session =>
+        {
+            var name = session.Get(model);
+            var comparison = await session.Client.Models.CompareTrafficAsync(
+                name,
+                await ResolveAsync(session, name, session.Get(baseline)),
+                await ResolveAsync(session, name, session.Get(candidate)),
+                session.Get(confidence),
+                session.Stopping
+            );
+            session.Result(comparison, () => TrafficText.Show(session, comparison));
+        });
+    }
+
+    private static async Task<int?> ResolveAsync(
+        CliSession session,
+        string model,
+        string? reference
+    )
+    {
+        if (reference is null)
+            return null;
+        if (int.TryParse(reference, CultureInfo.InvariantCulture, out var number))
+            return number;
+
+        var found = await session.Client.Models.GetVersionAsync(model, reference, session.Stopping);
+        return found.Id.Version;
     }
 
     private static Command Move(string name, string description, CanaryAction action)

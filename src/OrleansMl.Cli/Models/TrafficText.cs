@@ -62,9 +62,14 @@ internal static class TrafficText
             ("candidate", m => TextFormat.Number(m.Candidate)),
             ("difference", m => TextFormat.Number(m.Difference)),
             ("interval", m => $"{TextFormat.Number(m.Low)} to {TextFormat.Number(m.High)}"),
-            ("p-value", m => TextFormat.Number(m.AlwaysValidPValue)),
+            ("p-value", m => Digits(m.PValue)),
+            ("always-valid p", m => Digits(m.AlwaysValidPValue)),
             ("significant", m => m.Significant ? "yes" : "no")
         );
+        session.Line(
+            "The always-valid p-value decides 'significant', and you can check it as often as you like."
+        );
+        session.Line("The interval and the p-value hold only for a sample size fixed in advance.");
     }
 
     private static void Show(CliSession session, ShadowTally shadow)

@@ -80,6 +80,27 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_comparison_shows_both_p_values()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        gateway.OnJson(
+            "GET",
+            "/api/v1/models/fashion/traffic/comparison",
+            JsonSerializer.Deserialize<JsonElement>(
+                """
+                {"model":"fashion","experiment":3,"baseline":6,"candidate":7,"confidence":0.95,"metrics":[
+                {"metric":"outcome","test":"Welch t","baselineCount":9,"candidateCount":9,"baseline":1,"candidate":2,"difference":1,
+                "low":0.1,"high":1.9,"statistic":2.3,"pValue":0.03,"alwaysValidPValue":0.4,"significant":false}]}
+                """
+            )
+        );
+
+        var run = await CliRun.Of(gateway, "model", "traffic", "compare", "fashion");
+
+        Assert.Matches("0.1 to 1.9 +0.03 +0.4 +no", run.Out);
+    }
+
+    [Fact]
     public async Task A_split_replaces_the_traffic_alone_and_only_what_was_read()
     {
         await using var gateway = await FakeGateway.StartAsync();
