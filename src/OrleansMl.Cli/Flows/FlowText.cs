@@ -62,7 +62,7 @@ internal static class FlowText
         )
         + (step.IsCached ? " (cached result)" : "")
         + (Outcome(step) is { } outcome ? $": {outcome}" : "")
-        + ((step.Reason ?? ResultOf(step, "reason")) is { } reason ? $": {reason}" : "");
+        + (step.Reason is null ? "" : $": {step.Reason}");
 
     public static string Firing(ScheduleFiring firing) =>
         $"{Word(firing)} (trigger: {Why(firing)})"

@@ -136,8 +136,8 @@ public sealed class WorkCommandTests : IDisposable
         const string Result = """
             {"flow":"f","revision":1,"cause":"by hand","steps":[
               {"name":"train","phase":"succeeded","result":{"version":"m@2","promoted":false}},
-              {"name":"champion","phase":"succeeded",
-               "result":{"model":"m@2","alias":"champion","isPromoted":false,"reason":"a tie"}}]}
+              {"name":"champion","phase":"succeeded","reason":"a tie",
+               "result":{"model":"m@2","alias":"champion","isPromoted":false}}]}
             """;
         var work = Work(WorkPhase.Succeeded, 0);
         gateway.OnJson(
