@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Watching;
