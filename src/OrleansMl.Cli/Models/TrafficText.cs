@@ -8,6 +8,8 @@ namespace OrleansMl.Cli.Models;
 internal static class TrafficText
 {
     private const int ShownDecisions = 10;
+    private const string HigherIsBetter =
+        "Higher outcomes count as better; report an error or a cost as a negative value.";
 
     public static void Show(CliSession session, TrafficSnapshot traffic)
     {
@@ -32,6 +34,8 @@ internal static class TrafficText
             ("mean outcome", a => Number(a.MeanOutcome)),
             ("P(best)", a => Number(a.BestProbability))
         );
+        if (traffic.Arms.Any(arm => arm.Outcomes > 0))
+            session.Line(HigherIsBetter);
         foreach (var shadow in traffic.Shadows)
             Show(session, shadow);
         if (traffic.Canary is { } canary)
@@ -70,6 +74,8 @@ internal static class TrafficText
             "The always-valid p-value decides 'significant', and you can check it as often as you like."
         );
         session.Line("The interval and the p-value hold only for a sample size fixed in advance.");
+        if (comparison.Metrics.Any(m => m.Metric == "outcome"))
+            session.Line(HigherIsBetter);
     }
 
     private static void Show(CliSession session, ShadowTally shadow)

@@ -98,6 +98,7 @@ public sealed class TrafficCommandTests : IDisposable
         var run = await CliRun.Of(gateway, "model", "traffic", "compare", "fashion");
 
         Assert.Matches("0.1 to 1.9 +0.03 +0.4 +no", run.Out);
+        Assert.Contains("Higher outcomes count as better", run.Out);
     }
 
     [Fact]
