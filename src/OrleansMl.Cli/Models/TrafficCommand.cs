@@ -56,8 +56,13 @@ internal static class TrafficCommand
         var model = Model(command);
         var split = command.Option<string[]>(
             "--split REF=WEIGHT",
-            "A version or alias and its traffic weight; repeatable."
+            "A version or alias and its traffic weight; repeatable. The settings outcome, feedbackWindowSeconds and aliases are kept."
         );
+        var outcome = command.Option<string?>(
+            "--outcome KIND",
+            "With --split, the type of the reported outcomes: binary (0 or 1) or number. Higher outcomes are better."
+        );
+        outcome.AcceptOnlyFromAmong("binary", "number");
         var file = command.Option<string?>(
             "--file FILE",
             "A JSON file of the form {\"traffic\": {…}}, such as examples/serving-canary.json. '-' reads standard input."
@@ -83,6 +88,11 @@ internal static class TrafficCommand
                 + (result.GetValue(none) ? 1 : 0);
             if (given != 1)
                 result.AddError("specify exactly one of --split, --file or --none.");
+            else if (
+                result.GetValue(outcome) is not null
+                && result.GetValue(split) is not { Length: > 0 }
+            )
+                result.AddError("--outcome requires --split; in a file, set traffic.outcome.");
         });
         return command.Runs(async session =>
         {
@@ -95,6 +105,19 @@ internal static class TrafficCommand
                 : new TrafficPolicy { Split = [.. session.Get(split).Select(Share)] };
             // Whoever changed another section meanwhile is not overwritten: exit 4.
             var now = await session.Client.Models.GetServingAsync(name, session.Stopping);
+            if (traffic is not null && session.Get(file) is null)
+            {
+                var current = now.Policy.Traffic ?? traffic;
+                traffic = traffic with
+                {
+                    Aliases = current.Aliases,
+                    FeedbackWindowSeconds = current.FeedbackWindowSeconds,
+                    Outcome = session.Get(outcome) is { } kind
+                        ? Enum.Parse<OutcomeKind>(kind, ignoreCase: true)
+                        : current.Outcome,
+                };
+            }
+
             var set = await session.Client.Models.SetServingAsync(
                 name,
                 now.Policy with

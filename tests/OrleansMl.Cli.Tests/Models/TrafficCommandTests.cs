@@ -112,7 +112,11 @@ public sealed class TrafficCommandTests : IDisposable
             {
                 model = "fashion",
                 revision = 4,
-                policy = new { batching = new { maxBatchSize = 16 } },
+                policy = new
+                {
+                    batching = new { maxBatchSize = 16 },
+                    traffic = new { outcome = "number", feedbackWindowSeconds = 60 },
+                },
             }
         );
         gateway.OnJson(
@@ -145,10 +149,12 @@ public sealed class TrafficCommandTests : IDisposable
         Assert.Equal(4, sent.GetProperty("expected").GetInt64());
         var policy = sent.GetProperty("policy");
         Assert.Equal(16, policy.GetProperty("batching").GetProperty("maxBatchSize").GetInt32());
+        var traffic = policy.GetProperty("traffic");
+        Assert.Equal("number", traffic.GetProperty("outcome").GetString());
+        Assert.Equal(60, traffic.GetProperty("feedbackWindowSeconds").GetInt32());
         Assert.Equal(
             ["champion=9", "7=1.5"],
-            policy
-                .GetProperty("traffic")
+            traffic
                 .GetProperty("split")
                 .EnumerateArray()
                 .Select(s => $"{s.GetProperty("version")}={s.GetProperty("weight")}")
