@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Globalization;
+using OrleansMl.Client;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Cli.Models;
 
@@ -64,6 +67,45 @@ internal static class ModelAliasCommand
                     session.Stopping
                 );
             session.Result(moved, () => ModelText.Show(session, moved));
+            if (session.Get(version) is { } target)
+                await NoteTrafficAsync(session, name, session.Get(alias), target);
         });
+    }
+
+    // Moving the alias back looks like a rollback, but a split or a bandit keeps the versions that it names by number.
+    private static async Task NoteTrafficAsync(
+        CliSession session,
+        string model,
+        string alias,
+        int version
+    )
+    {
+        TrafficPolicy? traffic;
+        try
+        {
+            var serving = await session.Client.Models.GetServingAsync(model, session.Stopping);
+            traffic = serving.Policy.Traffic;
+        }
+        catch (OrleansMlException)
+        {
+            // The alias has moved, so the command must not fail.
+            return;
+        }
+        if (traffic is null || (alias != "champion" && !traffic.Aliases.Contains(alias)))
+            return;
+
+        var others = traffic
+            .Split.Where(share => share.Weight > 0)
+            .Select(share => share.Version)
+            .Concat(traffic.Bandit?.Versions ?? [])
+            .Where(reference =>
+                int.TryParse(reference, CultureInfo.InvariantCulture, out var number)
+                && number != version
+            )
+            .ToList();
+        if (others.Count > 0)
+            session.Note(
+                $"note: The traffic policy still routes requests to version {string.Join(" and ", others)}. To remove the policy, run 'oml model traffic set {model} --none'."
+            );
     }
 }
