@@ -63,8 +63,33 @@ public static class DocumentJson
                 .EnumerateArray()
                 .Select((item, i) => UnknownKey(item, Element(type), $"{path}[{i}]"))
                 .FirstOrDefault(found => found is not null),
+            (JsonTypeInfoKind.None, JsonValueKind.String) => UnknownChoice(value, type, path),
             _ => null,
         };
+
+    // The serializer's own message names a .NET type instead of the valid values.
+    private static string? UnknownChoice(JsonElement value, JsonTypeInfo type, string path)
+    {
+        var choices = Nullable.GetUnderlyingType(type.Type) ?? type.Type;
+        if (!choices.IsEnum)
+            return null;
+
+        try
+        {
+            _ = value.Deserialize(type);
+            return null;
+        }
+        catch (JsonException)
+        {
+            var names = Enum.GetValues(choices)
+                .Cast<object>()
+                .Select(choice => JsonSerializer.Serialize(choice, choices, Strict).Trim('"'))
+                .Distinct();
+            var text = value.GetRawText().Trim('"');
+            var shown = text.Length <= MaxShown ? text : $"{text.AsSpan(0, MaxShown)}…";
+            return $"{(path.Length == 0 ? "" : $"{path}: ")}expected one of {string.Join(", ", names)}, got '{shown}'.";
+        }
+    }
 
     private static string? UnknownKey(JsonProperty member, JsonTypeInfo type, string path)
     {

@@ -27,6 +27,19 @@ public sealed class DocumentJsonTests
     }
 
     [Fact]
+    public void An_unknown_choice_lists_the_valid_ones()
+    {
+        var error = Assert.Throws<JsonException>(() =>
+            DocumentJson.Read<ServingPolicy>("""{"traffic":{"outcome":"numeric"}}""")
+        );
+
+        Assert.Equal(
+            "traffic.outcome: expected one of binary, number, got 'numeric'.",
+            error.Message
+        );
+    }
+
+    [Fact]
     public void Known_keys_are_read_in_any_letter_case() =>
         Assert.Equal(
             16,
