@@ -30,11 +30,7 @@ internal sealed partial class ModelTrafficGrain
             return Snapshot();
 
         if (state is not { Policy.Canary: { } policy, Canary: { } status } || !IsActive(status))
-            throw new ConflictException(
-                state.Canary is { } ended
-                    ? $"The canary of model '{Model}' was already {(ended.Phase is CanaryPhase.Promoted ? "promoted" : "rolled back")}: {ended.Reason}."
-                    : $"Model '{Model}' has no canary; set one in its serving policy."
-            );
+            throw new ConflictException(ExplainNoActiveCanary(state));
         if (command.Action != CanaryAction.RollBack && status.Phase != CanaryPhase.Running)
             throw new ConflictException(
                 $"The canary of model '{Model}' has finished its steps, so it can only be rolled back."
@@ -62,6 +58,19 @@ internal sealed partial class ModelTrafficGrain
         await CompleteAliasMoveAsync(cancellationToken);
         return Snapshot();
     }
+
+    private string ExplainNoActiveCanary(ModelTrafficState state) =>
+        state switch
+        {
+            { Canary: { Phase: CanaryPhase.Promoted } promoted, Policy.Canary: { } policy } =>
+                $"The canary of model '{Model}' was already promoted: {promoted.Reason}. To return to version {promoted.Stable}, run 'oml model alias {Model} {policy.Alias} {promoted.Stable}'.",
+            { Canary: { } ended } =>
+                $"The canary of model '{Model}' was already rolled back: {ended.Reason}.",
+            { Policy.Split.Count: > 0 } or { Policy.Bandit: not null } =>
+                $"Model '{Model}' has no canary, but a split or a bandit. To end it, run 'oml model traffic set {Model} --none'; requests then go to the champion, or to the latest version if there is none.",
+            _ =>
+                $"Model '{Model}' has no canary; set one in its serving policy. To return to an earlier version, run 'oml model alias {Model} champion VERSION'.",
+        };
 
     private static bool IsActive(CanaryStatus? canary) =>
         canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) };
