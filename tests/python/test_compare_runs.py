@@ -60,6 +60,18 @@ def logged(mlflow_api):
     return ids
 
 
+def test_a_comparison_shortens_long_parameters(silo, key, mlflow_api):
+    experiment = mlflow_api("POST experiments/create", name="autologged")["experiment_id"]
+    run = mlflow_api("POST runs/create", experiment_id=experiment, run_name="long")["run"]["info"]["run_id"]
+    mlflow_api("POST runs/log-parameter", run_id=run, key="estimator", value="Pipeline(\n    steps=" + "x" * 400)
+
+    compared = silo.oml("experiment", "compare", run, key=key)
+    mlflow_api("POST experiments/delete", experiment_id=experiment)
+
+    assert "Pipeline( steps=" + "x" * 23 + "…" in compared.stdout
+    assert "--json" in compared.stderr
+
+
 def test_runs_are_filtered_sorted_and_compared(get, logged):
     def compare(**query):
         return get("/api/v1/experiments/runs", experiment="<b>Sweep</b>", **query)[1]

@@ -8,7 +8,7 @@ namespace OrleansMl.Cli.Experiments;
 internal static class RunTableText
 {
     private const int MaxColumnsPerKind = 3;
-    private const int MaxListCellLength = 40;
+    private const int MaxCellLength = 40;
 
     /// <summary>Prints one row per run.</summary>
     /// <param name="session">The output.</param>
@@ -80,9 +80,11 @@ internal static class RunTableText
             ["run", .. table.Runs.Select(run => Printable(run.Name))],
             [
                 Row("status", run => run.Status),
-                .. keys.Select(key => Row(key, run => Cell(run, key))),
+                .. keys.Select(key => Row(key, run => Shorten(Cell(run, key)))),
             ]
         );
+        if (keys.Any(key => table.Runs.Any(run => Collapse(Cell(run, key)).Length > MaxCellLength)))
+            session.Note("note: Long values are shortened; --json shows them in full.");
 
         IReadOnlyList<string> Row(string name, Func<ExperimentRun, string> cell) =>
             [name, .. table.Runs.Select(cell)];
@@ -112,6 +114,12 @@ internal static class RunTableText
             ),
         };
 
-    private static string Shorten(string text) =>
-        text.Length <= MaxListCellLength ? text : $"{text[..(MaxListCellLength - 1)]}…";
+    private static string Collapse(string text) =>
+        string.Join(' ', text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
+    private static string Shorten(string text)
+    {
+        var line = Collapse(text);
+        return line.Length <= MaxCellLength ? line : $"{line[..(MaxCellLength - 1)]}…";
+    }
 }
