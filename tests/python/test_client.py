@@ -15,7 +15,7 @@ import pytest
 from silos import ROOT
 
 import orleansml
-from orleansml import _predictions
+from orleansml import _instances, _predictions
 
 pytestmark = pytest.mark.filterwarnings("error::orleansml.OrleansMlWarning")
 
@@ -148,6 +148,29 @@ def test_a_column_of_vectors_is_stored_and_scored(client):
     )
 
     assert np.corrcoef(client.predict(run, frame)["prediction"], frame["y"])[0, 1] > 0.9
+
+
+def test_predictions_follow_the_traffic_policy(client, silo, parcels, monkeypatch):
+    name, keys = unique("split"), {"input_features": "all", "model_type": "trees"}
+    keys |= {"dataset": client.import_dataset(name, parcels), "output_features": [{"name": "late", "type": "category"}]}
+    for iterations in (20, 25):
+        client.train(model=name, trees={"num_iterations": iterations}, **keys)
+    silo.oml("model", "traffic", "set", name, "--split", "1=1", "--split", "2=1")
+    rows = parcels[:30]
+    expected = {model: client.predict(model, rows) for model in (f"{name}@1", f"{name}@2")}
+    monkeypatch.setattr(_instances, "_MAX_ROWS", 10)
+
+    served = {}
+    for key in map(str, range(24)):
+        predicted = client.predict(name, rows, request_key=key)
+        served[key] = predicted.attrs["model"]
+        pd.testing.assert_frame_equal(predicted, expected[served[key]])
+        assert predicted.attrs["prediction_id"].startswith(served[key][-1])
+
+    assert set(served.values()) == set(expected)
+    for model, key in {model: key for key, model in served.items()}.items():
+        with pytest.warns(orleansml.DataWarning, match="did not count .*weight_kg"):
+            assert client.predict(name, rows.assign(weight_kg="2"), request_key=key).attrs == {"model": model}
 
 
 def test_doubtful_rows_cause_warnings_and_unreadable_rows_errors(client, run, parcels):

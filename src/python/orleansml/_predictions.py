@@ -3,9 +3,11 @@
 import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from http.client import HTTPResponse, IncompleteRead
+from itertools import chain, islice
 from typing import Any, Literal, TypeAlias
-from urllib.parse import unquote
+from urllib.parse import quote, unquote
 
 import numpy as np
 import numpy.typing as npt
@@ -14,7 +16,7 @@ import pandas as pd
 from . import _frames, _instances, _references
 from ._bodies import Body, json_body
 from ._prediction_frame import PredictionFrame
-from ._transport import TRANSFER_TIMEOUT, Json, Transport, api
+from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, read_json
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError, NotFoundError, PermissionDeniedError
 
@@ -24,32 +26,116 @@ OnError = Literal["raise", "coerce"]
 CHUNK_ROWS = 50_000
 _NOTES_SHOWN = 5
 _MATCHED_BY_POSITION = "The model has no column names"
+_PRINTABLE = "".join(map(chr, range(32, 127)))
+
+# The kinds of values, as pandas names them, that JSON requests and tables read alike.
+_NUMBER_KINDS = {"integer", "floating", "mixed-integer-float"}
+_PLAIN_KINDS = {"BYTES": {"string"}, "BOOL": {"boolean"}}
 
 
-def predict(transport: Transport, name: str, reference: str | None, rows: Rows, errors: OnError) -> pd.DataFrame:
+@dataclass
+class _Call:
+    """The requests of one `predict`. The first uses the caller's reference, and pins the others to its version."""
+
+    transport: Transport
+    name: str
+    reference: str | None
+    headers: dict[str, str]
+    version: str | None = None
+    prediction_id: str | None = None
+
+    @property
+    def path(self) -> str:
+        reference = self.version or self.reference
+        return api("models", self.name) if reference is None else api("models", self.name, "versions", reference)
+
+
+def predict(
+    transport: Transport, name: str, reference: str | None, rows: Rows, errors: OnError, request_key: str | None = None
+) -> pd.DataFrame:
     if errors not in ("raise", "coerce"):
         raise InvalidInputError(f"errors: expected 'raise' or 'coerce', got {errors!r}.")
     if isinstance(rows, list) and rows and isinstance(rows[0], Mapping):
         rows = pd.DataFrame(rows)
 
+    # Printable ASCII is sent as it is, so that a key selects the same version as over HTTP.
+    headers = {} if request_key is None else {"X-Request-Key": quote(str(request_key), safe=_PRINTABLE)}
+    call = _Call(transport, name, reference, headers)
     version = _find_version(transport, name, reference)
-    if version is not None:
+
+    if not isinstance(rows, pd.DataFrame):
+        scored = _score_arrays(call, _instances.arrays_of(rows))
+    elif version is None:
+        scored = _score_frame(call, rows, len(rows))
+    elif arrays := _arrays_with_vectors(rows, version):
+        scored = _score_arrays(call, arrays)
+    elif len(rows) and _has_traffic_policy(call):
+        scored = _score_frame_as_traffic(call, rows, version["signature"]["inputs"])
+    else:
         # Every chunk goes to the same version, even if an alias moves meanwhile.
-        reference = version["id"].rpartition("@")[2]
-    path = api("models", name) if reference is None else api("models", name, "versions", reference)
+        call.version = version["id"].rpartition("@")[2]
+        scored = _score_frame(call, rows, CHUNK_ROWS)
+
+    # The version that serves the call is known only after the first response.
+    scored = chain(list(islice(scored, 1)), scored)
+    if version and call.version and version["id"] != f"{name}@{call.version}":
+        version = _find_version(transport, name, call.version)
 
     builder = PredictionFrame(version and version["signature"], _training_data(transport, version))
-    if not isinstance(rows, pd.DataFrame):
-        scored = _score_arrays(transport, path, _instances.arrays_of(rows))
-    elif version and (arrays := _arrays_with_vectors(rows, version)):
-        scored = _score_arrays(transport, path, arrays)
-    else:
-        scored = _score_frame(transport, path, rows, CHUNK_ROWS if version else len(rows))
-
     index = rows.index if isinstance(rows, pd.DataFrame | pd.Series) else None
     frame = _collect(scored, builder, index, errors)
-    frame.attrs["model"] = version["id"] if version else name
+    frame.attrs["model"] = version["id"] if version else "@".join(filter(None, [name, call.version]))
+    if call.prediction_id:
+        frame.attrs["prediction_id"] = call.prediction_id
     return frame
+
+
+def _has_traffic_policy(call: _Call) -> bool:
+    if call.reference is not None and call.reference.isdecimal():
+        return False
+    traffic = call.transport.get(api("models", call.name, "serving"))["policy"].get("traffic")
+    return traffic is not None and (call.reference is None or call.reference in traffic["aliases"])
+
+
+def _score_frame_as_traffic(call: _Call, frame: pd.DataFrame, inputs: list[Json]) -> Iterator[Json]:
+    """Sends the first rows as JSON, because the route for tables neither counts, shadows nor names its predictions."""
+    try:
+        arrays = _plain_arrays(frame[:CHUNK_ROWS], inputs)
+        count = _instances.rows_per_request(arrays)
+        first = list(_score_arrays(call, {name: values[:count] for name, values in arrays.items()}))
+    except InvalidInputError as error:
+        # The route for tables converts more values, and can skip rows. The policy still chooses the version.
+        segments = [call.name] if call.reference is None else [call.name, "versions", call.reference]
+        path = "/v2/models/" + "/".join(quote(segment, safe="") for segment in segments)
+        call.version = call.transport.call("GET", path, read_json, headers=call.headers)["versions"][0]
+
+        yield from _score_frame(call, frame, CHUNK_ROWS)
+        warn(f"The traffic policy did not count or shadow this call, which has no prediction ID. {error}", DataWarning)
+    else:
+        yield from first
+        yield from _score_frame(call, frame[len(first) :], CHUNK_ROWS)
+
+
+def _plain_arrays(frame: pd.DataFrame, inputs: list[Json]) -> _instances.Arrays:
+    """Returns the model's columns, which must need no conversion."""
+    columns = _frames.columns_of(frame)
+    arrays = {}
+    for tensor in inputs:
+        for name in tensor.get("columns") or [tensor.get("column") or tensor["name"]]:
+            if name not in columns:
+                raise InvalidInputError(f"The DataFrame has no column {name!r}.")
+            values = columns[name].to_numpy(object)
+            kind = pd.api.types.infer_dtype(values[~pd.isna(values)])
+            if kind == "datetime" and tensor.get("kind") == "date":
+                values = np.array([None if pd.isna(value) else value.isoformat() for value in values], object)
+            elif kind != "empty" and kind not in _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS):
+                raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
+            if kind in _NUMBER_KINDS and np.isinf(values[~pd.isna(values)].astype(float)).any():
+                raise InvalidInputError(f"Column {name!r} has infinite values.")
+            if kind == "string" and any(isinstance(value, str) and not value.strip() for value in values):
+                raise InvalidInputError(f"Column {name!r} has blank strings.")
+            arrays[name] = values
+    return arrays
 
 
 def _find_version(transport: Transport, name: str, reference: str | None) -> Json | None:
@@ -92,7 +178,7 @@ def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Array
         raise InvalidInputError(f"Expected vectors of one length in every row of {vectors}.") from None
 
 
-def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_rows: int) -> Iterator[Json]:
+def _score_frame(call: _Call, frame: pd.DataFrame, chunk_rows: int) -> Iterator[Json]:
     if len(frame) == 0:
         return
     table, left_out = _frames.to_scoring_table(frame)
@@ -100,7 +186,7 @@ def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_row
     missing_features = 0
     for start in range(0, len(frame), chunk_rows):
         try:
-            lines, features, reading = _score_table(transport, path, table.slice(start, chunk_rows))
+            lines, features, reading = _score_table(call, table.slice(start, chunk_rows))
         except InvalidInputError as error:
             message = "\n".join([str(error), *(f"Not sent: {reason}" for reason in left_out)])
             raise InvalidInputError(message, error.code, error.status) from None
@@ -114,7 +200,7 @@ def _score_frame(transport: Transport, path: str, frame: pd.DataFrame, chunk_row
         warn(f"{missing_features:,} of {len(frame):,} row(s) have missing features.", DataWarning)
 
 
-def _score_table(transport: Transport, path: str, table: Any) -> tuple[list[Json], Json, str]:
+def _score_table(call: _Call, table: Any) -> tuple[list[Json], Json, str]:
     """Returns the predictions, the summary of the feature lookup, and the notes on how the table was read."""
 
     def read(response: HTTPResponse) -> tuple[list[Json], Json, str]:
@@ -125,23 +211,31 @@ def _score_table(transport: Transport, path: str, table: Any) -> tuple[list[Json
         features = json.loads(unquote(response.headers.get("X-Feature-Join", "{}")))
         return lines, features, unquote(response.headers.get("X-Table-Reading", ""))
 
-    return transport.call(
+    return call.transport.call(
         "POST",
-        f"{path}/predict/file",
+        f"{call.path}/predict/file",
         read,
         query={"name": "DataFrame", "format": "parquet"},
         body=Body("application/octet-stream", [_frames.to_parquet(table)]),
         accept="application/x-ndjson",
         timeout=TRANSFER_TIMEOUT,
+        headers=call.headers,
     )
 
 
-def _score_arrays(transport: Transport, path: str, arrays: _instances.Arrays) -> Iterator[Json]:
+def _score_arrays(call: _Call, arrays: _instances.Arrays) -> Iterator[Json]:
+    def read(response: HTTPResponse) -> Any:
+        call.prediction_id = response.headers.get("X-Prediction-Id", call.prediction_id)
+        return read_json(response)
+
     step = _instances.rows_per_request(arrays)
     for start in range(0, _instances.count_rows(arrays), step):
         chunk = {name: values[start : start + step] for name, values in arrays.items()}
-        response = transport.send("POST", f"{path}/predict", json_body({"instances": _instances.of(chunk)}))
-        path = api("models", response["model"], "versions", response["version"])
+        body = json_body({"instances": _instances.of(chunk)})
+        response = call.transport.call(
+            "POST", f"{call.path}/predict", read, body=body, timeout=TRANSFER_TIMEOUT, headers=call.headers
+        )
+        call.version = str(response["version"])
         yield from response["predictions"]
 
 

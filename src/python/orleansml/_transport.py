@@ -101,6 +101,7 @@ class Transport:
         body: Body | None = None,
         accept: str = "*/*",
         timeout: float | None = None,
+        headers: Mapping[str, str] | None = None,
     ) -> T:
         """Sends a request and reads its response. `read` starts over if the connection breaks."""
         urls = self._urls()
@@ -111,6 +112,7 @@ class Transport:
             url = urls[attempt % len(urls)]
             delay = min(0.25 * 2**attempt, _LONGEST_DELAY) * random.uniform(0.75, 1.25)
             request = self._request(method, url + path + _query_text(query or {}), body, accept)
+            request.headers.update(headers or {})
             try:
                 with opener.open(request, timeout=timeout or self._timeout) as response:
                     return read(response)

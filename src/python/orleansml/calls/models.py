@@ -19,16 +19,27 @@ Model = ModelVersion | Run | Search | str
 
 
 class ModelCalls(TaskCalls):
-    def predict(self, model: Model, rows: _predictions.Rows, *, errors: _predictions.OnError = "raise") -> pd.DataFrame:
+    def predict(
+        self,
+        model: Model,
+        rows: _predictions.Rows,
+        *,
+        errors: _predictions.OnError = "raise",
+        request_key: str | None = None,
+    ) -> pd.DataFrame:
         """Returns a model's predictions, with the index of `rows`.
 
         `rows` is a DataFrame, whose columns are matched by name, or an array, a tensor or a dict of these.
         The result has the column `prediction` and, for a classifier, a column `probability_CLASS` per class.
         A model with several outputs gets a column per output. With `errors="coerce"`, a row of a DataFrame that
         cannot be scored gets missing values and a warning instead of raising InvalidInputError.
+
+        A traffic policy chooses one version for all rows; calls with the same `request_key` stay on one version of a
+        split or canary. The result's `attrs` hold the version in `model` and, if the policy counted the call, the
+        `prediction_id` with which to report its outcome.
         """
         name, reference = _references.split(model_id(model))
-        return _predictions.predict(self._transport, name, reference, rows, errors)
+        return _predictions.predict(self._transport, name, reference, rows, errors, request_key)
 
     def get_model(self, model: Model) -> ModelVersion:
         """Returns a version. A name alone means the champion, or the newest version if there is none."""
