@@ -172,13 +172,6 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         Assert.Equal(Number(cells[4]), Number(cells[6]), 1e-4);
         Assert.Equal(Number(cells[6]), cells[7..10].Sum(Number), 1e-4);
 
-        var commas = silo.Scratch("commas.csv");
-        await File.WriteAllTextAsync(commas, "code;weight\n204;10,2\nC2;11,5\n", Cancel);
-        Assert.Contains(
-            "204,\"10,2\",left,\"0,",
-            (await silo.Oml("predict", "file-codes", "--file", commas)).Done().Out
-        );
-
         var unusable = silo.Scratch("unusable.csv");
         await File.WriteAllTextAsync(unusable, "code,weight\n101,heavy\n", Cancel);
         (await silo.Oml("predict", "file-codes", "--file", unusable)).Ended(1);

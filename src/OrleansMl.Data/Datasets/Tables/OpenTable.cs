@@ -27,23 +27,17 @@ internal sealed class OpenTable : ITable
 
         var expected = request.ExpectedNames.ToHashSet();
         List<DatasetColumn> schema = [];
-        var (hasComma, hasPoint) = (false, false);
         foreach (var (c, name) in _table.Names.Index())
         {
             var reading = Guess(name, c);
             schema.Add(new DatasetColumn { Name = name, Kind = reading.Kind });
-            hasComma |= reading is { Kind: ColumnKind.Number, Mark: NumberText.Comma };
-            hasPoint |= reading is { Kind: ColumnKind.Number, Mark: NumberText.Point };
             if (reading is { Kind: not ColumnKind.Text, Note: { } note } && expected.Contains(name))
                 _columnNotes.Add($"column '{name}': {note}");
             if (expected.Contains(name) && FindUnitWarning(request, name, c) is { } warning)
                 _warnings.Add(warning);
         }
         Schema = schema;
-        HasDecimalComma = hasComma && !hasPoint;
     }
-
-    public bool HasDecimalComma { get; }
 
     public IReadOnlyList<DatasetColumn> Schema { get; }
 

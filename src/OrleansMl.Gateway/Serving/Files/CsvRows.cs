@@ -35,9 +35,6 @@ internal sealed class CsvRows : IRowFormat
         }
     }
 
-    /// <summary>Whether predicted numbers get a decimal comma, like the cells that are copied from the file.</summary>
-    public bool HasDecimalComma { get; init; }
-
     public string ContentType => "text/csv; charset=utf-8";
 
     public void WriteHead(IBufferWriter<byte> target)
@@ -64,7 +61,13 @@ internal sealed class CsvRows : IRowFormat
                     i == _inputs.Written
                 );
             for (var i = 0; i < found.Length; i++)
-                AppendPrediction(_answers[i], found[i], answer, classes);
+                CsvText.Append(
+                    _text,
+                    answer < 0 || found[i] is not { } output
+                        ? ""
+                        : _answers[i].Text(output, answer, classes),
+                    false
+                );
             CsvText.Append(
                 _text,
                 refused is null
@@ -74,27 +77,6 @@ internal sealed class CsvRows : IRowFormat
             );
             Flush(target);
         }
-    }
-
-    private void AppendPrediction(
-        PredictionColumn column,
-        TensorRows? output,
-        int answer,
-        PredictedClasses? classes
-    )
-    {
-        if (answer < 0 || output is null)
-        {
-            _text.Append(',');
-            return;
-        }
-
-        var text = column.Text(output, answer, classes);
-        // CsvText would guard -1,5E-05 as a formula.
-        if (HasDecimalComma && column.IsNumber(output))
-            _text.Append(",\"").Append(text.Replace('.', ',')).Append('"');
-        else
-            CsvText.Append(_text, text, false);
     }
 
     private void Flush(IBufferWriter<byte> target)

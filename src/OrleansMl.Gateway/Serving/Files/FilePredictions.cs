@@ -44,10 +44,7 @@ internal sealed class FilePredictions(
             new RowSource($"'{request.File.Name}'", table.Schema) { IsFile = true },
             [.. table.Reading, .. training.Notes],
             columns => ReadAsync(table, columns, context.RequestAborted)
-        )
-        {
-            HasDecimalComma = table.HasDecimalComma,
-        };
+        );
         await stream.WriteAsync(version, scored, context);
     }
 

@@ -121,11 +121,6 @@ internal sealed class PredictionColumn
             ? outputs.LastOrDefault(output => output.Tensor.Name == _output)
             : outputs.FirstOrDefault(output => output.Tensor.Name == _output);
 
-    /// <summary>Whether its cells are single floating-point numbers, not labels or arrays.</summary>
-    public bool IsNumber(TensorRows output) =>
-        (output.Tensor.Datatype is "FP16" or "BF16" or "FP32" or "FP64")
-        && (_isProbability || (!ShowsClass && output.Tensor.Shape.Skip(1).All(size => size == 1)));
-
     /// <summary>An example's value.</summary>
     public string Text(TensorRows output, int row, PredictedClasses? classes)
     {

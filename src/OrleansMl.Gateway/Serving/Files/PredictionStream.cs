@@ -68,10 +68,7 @@ internal sealed class PredictionStream(
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
-            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null)
-            {
-                HasDecimalComma = table.HasDecimalComma,
-            };
+            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null);
         var route = await models.RouteAsync(
             new InferenceCall(version.Name, $"{version.Version}", Caller: "file"),
             aborted

@@ -11,8 +11,4 @@ internal sealed record ScoredTable(
     RowSource Source,
     IReadOnlyList<string> Reading,
     Func<IReadOnlyList<TableColumn>, IAsyncEnumerable<(TableBatch Batch, int[] Rows)>> Read
-)
-{
-    /// <summary>Whether its numbers are written with a decimal comma.</summary>
-    public bool HasDecimalComma { get; init; }
-}
+);
