@@ -23,11 +23,11 @@ internal static class FeedbackCommand
         );
         var value = command.Option<double?>(
             "--value",
-            "The outcome. The model's traffic policy determines whether outcomes are binary (0 or 1) or numeric."
+            "The outcome of the prediction. Higher is better, so report an error or a cost as a negative value. The value must be 0 or 1, unless the model's traffic policy sets 'outcome' to 'number'."
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A JSON array of outcomes; - is standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number), and 'row' (the row of the request; default 0). For traffic experiments, add 'value'. With only a 'value', you can replace 'prediction' with 'version' (the model version) and 'id' (any unique name for the outcome)."
+            "A JSON array of outcomes; - is standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number), and 'row' (the row of the request; default 0). For traffic experiments, add 'value' (higher is better). With only a 'value', you can replace 'prediction' with 'version' (the model version) and 'id' (any unique name for the outcome)."
         );
         command.Examples(
             "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",
