@@ -76,6 +76,8 @@ internal static class DatasetText
             if (anomaly.Examples.Count > 0)
                 session.Line($"  for example {string.Join(", ", anomaly.Examples)}");
         }
+        if (report.Note is { } note)
+            session.Line(note);
     }
 
     public static void Rows(CliSession session, DatasetPreview preview)

@@ -28,4 +28,8 @@ public sealed record DatasetVerdict
     /// <summary>When the decision was made.</summary>
     [Id(5)]
     public DateTimeOffset At { get; init; }
+
+    /// <summary>Says which columns validation could not check for drift, and why; null if there were none.</summary>
+    [Id(6)]
+    public string? Note { get; init; }
 }

@@ -15,6 +15,7 @@ internal static class ChangeText
         var what =
             !column.IsCategory ? $"in {label}"
             : label == FeatureProfile.Unseen ? "previously unseen"
+            : label == FeatureProfile.Other ? "outside the most frequent earlier values"
             : $"'{label}'";
         return $"{Share(here, bin) * 100:0.#} % of the values are {what}, previously {Share(there, bin) * 100:0.#} %";
     }

@@ -37,6 +37,7 @@ internal sealed class RowComparison(
     private readonly List<DataAnomaly> _violations = [];
     private readonly List<DataAnomaly> _differences = [];
     private readonly List<ColumnDistance> _distances = [];
+    private readonly List<string> _unchecked = [];
     private readonly IReadOnlyDictionary<string, ColumnStatistics> _statistics = rows.Statistics();
 
     // Only in these columns can chance bring more missing values.
@@ -81,7 +82,8 @@ internal sealed class RowComparison(
         {
             Rows = rows.Rows,
             Anomalies = [.. anomalies],
-            Columns = _distances,
+            Columns = [.. _distances.Where(distance => !_unchecked.Contains(distance.Column))],
+            UncheckedColumns = _unchecked,
         };
     }
 
@@ -125,13 +127,22 @@ internal sealed class RowComparison(
         if (here.Count == 0 || there.Count == 0)
             return;
 
+        // Their distances are still computed, because identifiers that have moved on show that the rows are in time order.
+        var isIdentifier =
+            column.Expected.Unique && column.Column.Kind is ColumnKind.Integer or ColumnKind.Text;
+        var isUnchecked = isIdentifier || column.Profile.IsFreeText();
+        if (isUnchecked)
+            _unchecked.Add(column.Column.Name);
+
         var moves =
             column.Expected.Moves
+            || isIdentifier
             || column.Column.Kind is ColumnKind.Date
             || IsCounter(index, here, there);
         var isUnknown = !moves && CompareUnknown(index, column, statistics, here, there);
+        var isSilent = isUnknown || moves || isUnchecked;
         var hasMoved =
-            CompareBins(index, column, here, AsNewRows(column, there), isUnknown || moves)
+            CompareBins(index, column, here, AsNewRows(column, there), isSilent)
             || (!moves && !column.IsCategory && CompareShares(index, column.Column.Name));
         if (
             !column.IsCategory

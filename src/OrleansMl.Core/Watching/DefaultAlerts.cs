@@ -101,7 +101,7 @@ public static class DefaultAlerts
                 Above = LargePsi + PsiNoise(feature, Math.Max(1, rows)),
             };
             double? value =
-                rows < Math.Max(MinRows, MinRowsPerBin * feature.BinCount)
+                rows < Math.Max(MinRows, MinRowsPerBin * feature.BinCount) || feature.IsFreeText()
                     ? null
                     : DistributionDistances.PopulationStability(counts.Bins, feature.Expected);
             Judge(judge, rule, profile, pooled, index, value);

@@ -12,6 +12,9 @@ public sealed record FeatureProfile
     /// <summary>What a category that the reference never had is counted as.</summary>
     public const string Unseen = "(unseen)";
 
+    private const int MinFreeTextRows = 20;
+    private const double FreeTextFraction = 0.95;
+
     /// <summary>Its name in the signature.</summary>
     public required string Name { get; init; }
 
@@ -75,6 +78,19 @@ public sealed record FeatureProfile
         IsCategory ? Categories.Count
         : Edges.Count == 0 ? 0
         : Edges.Count + 1;
+
+    /// <summary>
+    /// Returns whether values repeat so rarely, as in free text or identifiers, that nearly all rows from the reference's own source
+    /// would fall into the same bin as any other value. Distances then say nothing about drift.
+    /// </summary>
+    internal bool IsFreeText()
+    {
+        if (!IsCategory || Expected.Count < 2)
+            return false;
+        var rows = Expected.Sum();
+        var unmatched = Singletons + (CategoriesComplete ? 0 : Expected[^2]);
+        return rows > MinFreeTextRows && unmatched >= FreeTextFraction * rows;
+    }
 
     /// <summary>Returns whether a rule covers this input or output: the rule names it, its column, or nothing.</summary>
     public bool IsMeasuredBy(AlertRule rule)

@@ -171,9 +171,15 @@ public static class ProfileBuilder
             ReferenceRows = rows,
             IsDate = column.Kind is ColumnKind.Date,
         };
-        return isText || IsCategory(tensor, column, statistics)
-            ? Category(feature, column, SpelledFor(tensor, column, statistics))
-            : Number(feature, column, statistics, policy.Bins, problems);
+        if (!isText && !IsCategory(tensor, column, statistics))
+            return Number(feature, column, statistics, policy.Bins, problems);
+
+        feature = Category(feature, column, SpelledFor(tensor, column, statistics));
+        if (feature.IsFreeText())
+            problems.Add(
+                $"'{feature.Name}' is not checked for drift: it holds free text or identifiers, whose values rarely repeat. Its missing values are still monitored."
+            );
+        return feature;
     }
 
     private static string MappingHint(TensorSignature tensor, bool isOutput) =>

@@ -65,6 +65,7 @@ public sealed class DataValidation(
             Version = version,
             IsBlocked = report.IsBlocked,
             Anomalies = [.. report.Anomalies.Take(MostKept)],
+            Note = report.Note,
         };
     }
 

@@ -28,6 +28,26 @@ public sealed class VersionCounterTests
     }
 
     [Fact]
+    public void Free_text_is_reported_as_unchecked_and_has_no_distances()
+    {
+        var split = WatchWorld.People.Statistics[0];
+        var text = split.Columns[1] with { Values = [], ValuesTruncated = true };
+        var reference = WatchWorld.People with
+        {
+            Statistics = [split with { Columns = [split.Columns[0], text, split.Columns[2]] }],
+        };
+
+        var profile = ProfileBuilder.Build(WatchWorld.Version, reference, new WatchPolicy());
+
+        Assert.Contains("'city' is not checked for drift", Assert.Single(profile.Problems));
+        var counts = new FeatureCounts { Count = 10, Bins = [10, 0] };
+        Assert.DoesNotContain(
+            WatchMeasure.Psi,
+            WatchMeasures.Of(profile.Features[1], counts, 10).Keys
+        );
+    }
+
+    [Fact]
     public void Calls_like_the_training_data_measure_next_to_nothing_and_others_much()
     {
         var profile = WatchWorld.Profile();

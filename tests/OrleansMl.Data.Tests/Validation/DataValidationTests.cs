@@ -347,6 +347,36 @@ public sealed class DataValidationTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(300)]
+    public async Task Free_text_and_unique_ids_are_reported_as_unchecked_without_distances(
+        int length
+    )
+    {
+        var id = 0;
+        string Rows(char letter) =>
+            Table("id,text,size", 200, () => $"{++id},{new string(letter, length)} {id},{id % 5}");
+        var before = Rows('a');
+        id = 40_000;
+
+        var report = await CheckAsync(
+            before,
+            Rows('b'),
+            new DataExpectations
+            {
+                Columns = new Dictionary<string, ColumnExpectation>
+                {
+                    ["id"] = new() { Unique = true },
+                },
+            }
+        );
+
+        Assert.Empty(report.Anomalies);
+        Assert.Equal(["id", "text"], report.UncheckedColumns);
+        Assert.Equal("size", Assert.Single(report.Columns).Column);
+    }
+
     private static string Table(string header, int rows, Func<string> row) =>
         string.Join('\n', Enumerable.Range(0, rows).Select(_ => row()).Prepend(header));
 
