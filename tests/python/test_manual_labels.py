@@ -18,6 +18,10 @@ def test_a_data_frame_is_labeled_reviewed_and_exported(silo_environment, oml, tm
         f"row-{row}": label for row, label in labels.items()
     }
 
+    partly_sorted = rows[:2].set_axis(rows.index[1::-1]).assign(label="low")
+    with pytest.raises(orleansml.InvalidInputError, match="Were only some columns sorted"):
+        client.import_labels("py-manual", partly_sorted)
+
     wrong = pd.DataFrame({"x": [0.25], "word": ["=b"], "label": ["high"]})
     assert client.import_labels("py-manual", wrong) == 1
     review = client.review_labels("py-manual", 1)

@@ -18,6 +18,7 @@ public sealed class LabelFile
     private readonly LabelValidator _validator;
     private readonly LabelImportOptions _options;
     private readonly DatasetColumn[] _key = [];
+    private readonly RepeatedKey? _repeatedKey;
     private readonly List<TableColumn> _columns = [];
     private readonly int _label;
     private readonly int _annotator;
@@ -43,8 +44,14 @@ public sealed class LabelFile
         ArgumentNullException.ThrowIfNull(options);
         (_table, _validator, _options) = (table, validator, options);
 
+        DatasetColumn[] key = [.. labeling.Key.Select(name => schema.First(c => c.Name == name))];
         if (Add(LabelColumns.Row) < 0)
-            _key = AddKey([.. labeling.Key.Select(name => schema.First(c => c.Name == name))]);
+            _key = AddKey(key);
+        else if (Array.TrueForAll(key, c => c.Shape.Count == 0 && Has(LabelColumns.HeaderOf(c.Name))))
+            _repeatedKey = new RepeatedKey(
+                key,
+                Array.ConvertAll(key, column => Add(LabelColumns.HeaderOf(column.Name)))
+            );
 
         string?[] names = options.Column is { } named
             ? [named]
@@ -65,7 +72,7 @@ public sealed class LabelFile
         );
 
     /// <summary>Returns the file's edits, at most one per row and person.</summary>
-    /// <exception cref="InvalidInputException">A line names an unknown row, class or action.</exception>
+    /// <exception cref="InvalidInputException">A line names an unknown row, class or action, or its key and its row ID name different rows.</exception>
     public IReadOnlyList<LabelEdit> Read(CancellationToken cancellationToken)
     {
         var lines = 0;
@@ -172,6 +179,9 @@ public sealed class LabelFile
             Omit("Lines left out because their row is unknown", line);
             return;
         }
+
+        if (id is { } known && _repeatedKey?.Check(batch, row, known, _validator) is false)
+            Omit("Lines identified by row_id alone, because their key matches no row", line);
 
         var edit = _validator.ToEdit(
             id ?? throw _validator.UnknownRow(DescribeRow(batch, row)),
