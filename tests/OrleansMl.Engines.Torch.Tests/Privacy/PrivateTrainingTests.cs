@@ -160,6 +160,15 @@ public sealed class PrivateTrainingTests : IDisposable
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Hashed_text_takes_nothing_from_the_rows_and_needs_no_declaration()
+    {
+        var plan = TrainingPlanner.Plan(Config, Rows(_ => "low").Manifest);
+
+        Assert.Contains("of 'x', 'city', 'label',", plan.Privacy!.Guarantee.NotCovered[0]);
+        Assert.True(Assert.IsType<TextTransform>(plan.Model.Inputs[2].Transform).AllowsMissing);
+    }
+
     private static MemoryDataset Rows(Func<int, string> label) =>
         new MemoryDataset(train: 1_037, test: 703)
             .Number("x", row => row % 100)

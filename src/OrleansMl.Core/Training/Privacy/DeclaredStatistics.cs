@@ -47,6 +47,7 @@ internal static class DeclaredStatistics
                 dataset.Policy is not null
                 || column.Kind is ColumnKind.Boolean
                 || declared.ContainsKey(column.Name)
+                || IsHashedText(config, column.Name)
             )
             .ToDictionary(
                 column => column.Name,
@@ -107,6 +108,16 @@ internal static class DeclaredStatistics
                     (output, i) => ($"output_features[{i}]", output.Column, output.Type)
                 )
             );
+
+    /// <summary>
+    /// Returns whether the configuration itself lists a column, and only as a text input. Hashing fits nothing to the rows, and
+    /// <see cref="Apply"/> hides whether some of them lack a text, so the column needs no declaration.
+    /// </summary>
+    public static bool IsHashedText(TrainingConfig config, string column) =>
+        config.InputsExcept is null
+        && config.Inputs.Any(input => input.Column == column)
+        && ListFeatures(config)
+            .All(feature => feature.Column != column || feature.Type is FeatureType.Text);
 
     private static string? FindMissing(FeatureType type, ColumnStatistics column) =>
         type switch

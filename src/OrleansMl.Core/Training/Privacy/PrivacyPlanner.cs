@@ -183,6 +183,7 @@ internal static class PrivacyPlanner
 
     private static bool IsFitted(TrainingConfig config, DatasetManifest dataset, string column) =>
         dataset.Schema.First(other => other.Name == column).Kind is not ColumnKind.Boolean
+        && !DeclaredStatistics.IsHashedText(config, column)
         && config.Inputs.Where(input => input.Column == column).ToList() switch
         {
             [{ Type: FeatureType.Image, Preprocessing.Scaling: ScalingKind.Unit }] => false,
