@@ -37,7 +37,7 @@ internal static class ScreenCommand
         );
         var saveAs = command.Option<string?>(
             "--save-as DATASET",
-            "Save a cleaned copy of the dataset under this name. The copy omits poisoned rows and any training rows that are probably mislabeled."
+            "Save a cleaned copy of the dataset under this name. The copy omits poisoned rows and the training rows that are flagged as mislabeled."
         );
         return command.Runs(async session =>
         {
@@ -79,8 +79,21 @@ internal static class ScreenCommand
         if (work.Phase is not WorkPhase.Succeeded && !session.Json)
             session.Note($"screening as task {work.Id}; stop it with: oml work cancel {work.Id}");
 
+        var shownTenths = 0L;
         await foreach (var next in session.Client.Work.WatchAsync(work.Id, session.Stopping))
+        {
             work = next;
+            if (
+                !session.Json
+                && work is { Phase: WorkPhase.Running, Progress: { Total: long total } progress }
+                && total > 0
+                && 10 * progress.Done / total > shownTenths
+            )
+            {
+                shownTenths = 10 * progress.Done / total;
+                session.Note($"trained {progress.Done} of {total} models");
+            }
+        }
         return work.Phase is WorkPhase.Succeeded
             ? work
             : throw new InvalidInputException(work.Error ?? "the screening was cancelled");

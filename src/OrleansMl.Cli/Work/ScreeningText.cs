@@ -15,6 +15,8 @@ internal static class ScreeningText
         session.Line(
             $"estimated label noise {100 * result.NoiseRate:0.0}%, out-of-fold accuracy {result.Accuracy:0.000}"
         );
+        if (result.Threshold is { } threshold)
+            session.Line($"threshold for flagging a row as mislabeled: score {threshold:0.000}");
         foreach (var backdoor in result.Backdoors)
         {
             var pixels = backdoor.Pixels.Select(pixel =>

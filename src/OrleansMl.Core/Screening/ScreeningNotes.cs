@@ -42,6 +42,14 @@ public static class ScreeningNotes
                 "The inputs determine the labels almost perfectly. If a column is a copy of the label, it hides every error; exclude it."
             );
 
+        var doubtful = ranking.Rows.Count(row =>
+            row is { Reason: SuspectReason.Mislabeled, Score: < 0.5 }
+        );
+        if (doubtful > 0)
+            notes.Add(
+                $"{Plurals.Count(doubtful, "flagged row scores", "flagged rows score")} below 0.5, which means that the given label is more likely right than wrong. To flag and remove only rows that are probably mislabeled, pass --min-score 0.5 (min_score in a task or in Python)."
+            );
+
         var sizes = labels.CountBy(label => label).ToDictionary();
         var depleted = ranking
             .Rows.Where(row => row.Reason is SuspectReason.Mislabeled)

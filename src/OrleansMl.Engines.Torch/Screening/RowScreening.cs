@@ -17,7 +17,8 @@ internal sealed class RowScreening(
     AttemptInput job,
     NetworkTrainer trainer,
     MemoryBudget budget,
-    ITrainingObserver observer
+    ITrainingObserver observer,
+    Action<int, int> reportModels
 )
 {
     /// <summary>The second pass trains without the rows that the first found to be probably wrong.</summary>
@@ -54,6 +55,11 @@ internal sealed class RowScreening(
             Target = request.Target,
             Rows = labels.Length,
             Mislabeled = ranking.Rows.Count(row => row.Reason is SuspectReason.Mislabeled),
+            Threshold =
+                request.MinScore
+                ?? ranking
+                    .Rows.Where(row => row.Reason is SuspectReason.Mislabeled)
+                    .Min(row => (double?)row.Score),
             Poisoned = ranking.Rows.Count(row => row.Reason is SuspectReason.Backdoor),
             NoiseRate = ranking.HasSignal ? noise.NoiseRate : 0,
             Accuracy = ranking.Accuracy,
@@ -149,6 +155,7 @@ internal sealed class RowScreening(
         var classes = plan.Models[0].Model.Heads[0].Classes.Count;
         List<float[]> predictions = [];
         LabelNoiseModel? noise = null;
+        var (trained, total) = (0, Passes * plan.Models.Count * plan.Folds);
         for (var pass = 1; pass <= Passes; pass++)
         {
             var shuffled = new int[labels.Length];
@@ -181,6 +188,7 @@ internal sealed class RowScreening(
                         Array.FindAll(shuffled, row => folds[row] == fold),
                         predictions[^1]
                     );
+                    reportModels(++trained, total);
                 }
             }
             noise = LabelNoiseModel.Fit(predictions, labels, classes, clean);

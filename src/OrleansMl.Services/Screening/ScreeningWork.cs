@@ -75,7 +75,12 @@ public sealed class ScreeningWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var id = DatasetVersionId.Parse(work.MadeOf[0].Split('/')[1], CultureInfo.InvariantCulture);
-        var done = await RankAsync(work.Id, JobOf(work.Document, id), stop);
+        var done = await RankAsync(
+            work.Id,
+            JobOf(work.Document, id),
+            progress => work.ReportAsync(progress),
+            stop
+        );
         var result = JsonSerializer.Deserialize<ScreeningResult>(
             done.Result!,
             ContractsJson.Options
@@ -140,6 +145,7 @@ public sealed class ScreeningWork(
     private async Task<WorkSnapshot> RankAsync(
         string parent,
         ScreeningJob job,
+        Func<WorkProgress, Task> report,
         CancellationToken stop
     )
     {
@@ -166,7 +172,7 @@ public sealed class ScreeningWork(
             )
                 await child.ResumeAsync(stop);
 
-            var done = await AwaitedWork.DoAsync(child, spec, time, stop);
+            var done = await AwaitedWork.DoAsync(child, spec, report, time, stop);
             return done.Phase is WorkPhase.Succeeded
                 ? done
                 : throw new InvalidInputException(

@@ -10,9 +10,18 @@ namespace OrleansMl.Services.Work;
 public static class AwaitedWork
 {
     /// <summary>Submits a task and returns it once it has ended. A repeated call finds the same task, and resumes it if it was cancelled.</summary>
-    public static async Task<WorkSnapshot> DoAsync(
+    public static Task<WorkSnapshot> DoAsync(
         IWorkGrain work,
         WorkSpec spec,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    ) => DoAsync(work, spec, _ => Task.CompletedTask, time, cancellationToken);
+
+    /// <summary>Submits a task, passes on its progress, and returns it once it has ended.</summary>
+    internal static async Task<WorkSnapshot> DoAsync(
+        IWorkGrain work,
+        WorkSpec spec,
+        Func<WorkProgress, Task> report,
         TimeProvider time,
         CancellationToken cancellationToken
     )
@@ -39,8 +48,12 @@ public static class AwaitedWork
                     snapshot,
                     seen => seen.Phase >= WorkPhase.Succeeded,
                     async seen =>
-                        await work.WaitAsync(seen.Revision, cancellationToken)
-                        ?? await work.SubmitAsync(spec, cancellationToken),
+                    {
+                        if (seen.Progress is { } progress)
+                            await report(progress);
+                        return await work.WaitAsync(seen.Revision, cancellationToken)
+                            ?? await work.SubmitAsync(spec, cancellationToken);
+                    },
                     time,
                     cancellationToken
                 )

@@ -32,7 +32,7 @@ internal sealed class AnalysisWork(
             using var files = new AttemptFiles(id => services.Local.AcquireAsync(id, kill.Token));
             var job = await PrepareAsync(work.Document, files, scratch, device, stop);
 
-            var worker = RunWorkerAsync(services, slot, job, kill, stop);
+            var worker = RunWorkerAsync(services, slot, job, report: null, kill, stop);
             await devices.GuardAsync(device, worker, stop);
 
             await using var result = File.OpenRead(job.Analysis!.ResultPath);
@@ -45,11 +45,12 @@ internal sealed class AnalysisWork(
         }
     }
 
-    /// <summary>Runs a job that reports no progress and leaves its results in files.</summary>
+    /// <summary>Runs a job that leaves its results in files, and reports each step that it completes.</summary>
     public static Task<TrainingOutcome> RunWorkerAsync(
         SupervisorServices services,
         string slot,
         AttemptInput job,
+        Func<TrainingProgress, Task>? report,
         CancellationTokenSource kill,
         CancellationToken stop
     )
@@ -62,7 +63,7 @@ internal sealed class AnalysisWork(
             kill,
             received => verdict = received,
             (channel, process, watch) =>
-                WaitForEndAsync(channel, process, watch, () => verdict, stop),
+                WaitForEndAsync(channel, process, watch, () => verdict, report, stop),
             givesWay: true
         );
     }
@@ -114,9 +115,11 @@ internal sealed class AnalysisWork(
         WorkerProcess process,
         WorkerWatch watch,
         Func<AttemptVerdict?> getVerdict,
+        Func<TrainingProgress, Task>? report,
         CancellationToken stop
     )
     {
+        var reported = 0L;
         try
         {
             while (await channel.ReceiveAsync(CancellationToken.None) is { } message)
@@ -124,6 +127,11 @@ internal sealed class AnalysisWork(
                 watch.RecordMessage(message);
                 switch (message)
                 {
+                    case WorkerProgress { Progress: var progress }
+                        when report is not null && progress.Step > reported:
+                        reported = progress.Step;
+                        await report(progress);
+                        break;
                     case WorkerCompleted completed:
                         return completed.Outcome;
                     case WorkerFailed { Kind: WorkerFailureKind.DeviceError } failed:

@@ -54,7 +54,14 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
                 MemoryLimitBytes = services.MemoryLimitBytes,
                 Screening = work.Document,
             };
-            await AnalysisWork.RunWorkerAsync(services, work.Slots[0], job, kill, stop);
+            await AnalysisWork.RunWorkerAsync(
+                services,
+                work.Slots[0],
+                job,
+                progress => work.ReportAsync(progress.Step, progress.TotalSteps, "models"),
+                kill,
+                stop
+            );
 
             foreach (var name in (string[])[ScreeningResult.RowsFile, ScreeningJob.RemovedFile])
             {

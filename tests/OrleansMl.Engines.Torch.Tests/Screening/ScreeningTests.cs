@@ -98,6 +98,12 @@ public sealed class ScreeningTests : IDisposable
                 )
         );
         Assert.InRange(result.Mislabeled, wrong.Length, 2 * wrong.Length);
+        var flagged = result.Top.Take(result.Mislabeled).ToList();
+        Assert.Equal(flagged[^1].Score, result.Threshold!.Value, 1e-3);
+        Assert.Equal(
+            flagged[^1].Score < 0.5,
+            result.Notes.Any(note => note.Contains("--min-score 0.5"))
+        );
         Assert.Contains("1 row has no label and was not ranked.", result.Notes);
 
         var removed = JsonSerializer.Deserialize<int[]>(
@@ -118,6 +124,7 @@ public sealed class ScreeningTests : IDisposable
             Screening = new ScreeningJob(dataset.Manifest.Id, "label", [], null),
         };
         new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, observer);
+        Assert.True(observer.Progress[^1] is { Step: > 0 } last && last.Step == last.TotalSteps);
         var json = File.ReadAllText(Path.Combine(job.ScratchDirectory, ScreeningJob.ResultFile));
         return (
             JsonSerializer.Deserialize<ScreeningResult>(json, ContractsJson.Options)!,

@@ -18,6 +18,9 @@ public sealed record ScreeningResult
     /// <summary>The number of rows flagged as mislabeled.</summary>
     public required int Mislabeled { get; init; }
 
+    /// <summary>The score from which rows were flagged as mislabeled: <c>min_score</c>, or else the lowest flagged score. Null if there is neither.</summary>
+    public double? Threshold { get; init; }
+
     /// <summary>The number of rows flagged for a backdoor trigger.</summary>
     public required int Poisoned { get; init; }
 
