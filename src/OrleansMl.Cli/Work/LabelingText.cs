@@ -60,8 +60,9 @@ internal static class LabelingText
 
     public static void Show(CliSession session, LabelingResult result)
     {
+        var others = result.Rows - result.HumanRows - result.FunctionRows;
         session.Line(
-            $"{result.Dataset}: {TextFormat.Count(result.Rows)} rows from {result.Source}; {TextFormat.Count(result.HumanRows)} labeled by people, {TextFormat.Count(result.FunctionRows)} by the functions of {result.Labeling}"
+            $"{result.Dataset}: {TextFormat.Count(result.Rows)} rows from {result.Source}; {TextFormat.Count(result.HumanRows)} labeled by people, {TextFormat.Count(result.FunctionRows)} by the functions of {result.Labeling}{(others > 0 ? $", {TextFormat.Count(others)} without a vote" : "")}"
         );
         session.Line(
             $"column '{result.Label}': {OneLine(string.Join(", ", result.Classes.Select(each => $"{each.Key} {TextFormat.Count(each.Value)}")))}"

@@ -49,7 +49,7 @@ public sealed record ProbabilisticLabels
             (_, true) =>
                 $"Test metrics of '{Label}' use only the {HumanTestRows:N0} test rows that people labeled, not the {FunctionTestRows:N0} that labeling functions labeled.",
             _ =>
-                $"Test metrics of '{Label}' measure agreement with the labeling functions, not true accuracy: people labeled only {HumanTestRows:N0} test rows, and at least {MinHumanTestRows} are needed. Label more rows by hand.",
+                $"Test metrics of '{Label}' measure agreement with the labeling functions, not true accuracy: people labeled {HumanTestRows:N0} of the test rows, and at least {MinHumanTestRows} are needed. Label more test rows by hand.",
         };
 
     /// <summary>Returns the name of a label's source column.</summary>

@@ -35,7 +35,7 @@ public static class PersonalDataNotes
 
         if (byAction.Contains(null))
             notes.Add(
-                $"warning: possible personal data in {List(byAction[null])} was stored unchanged. Import again with personal-data=pseudonymize or personal-data=drop, or set keep=COLUMN to accept a column"
+                $"warning: possible personal data in {List(byAction[null])} was stored unchanged. Import again with --personal-data pseudonymize or --personal-data drop, or accept a column with --keep COLUMN"
             );
         return notes;
     }
@@ -50,7 +50,10 @@ public static class PersonalDataNotes
     private static string Describe(PersonalColumn column) =>
         column.Kinds.Count == 0
             ? $"'{column.Column}'"
-            : $"'{column.Column}' ({string.Join(" and ", column.Kinds.Select(Plural))}{(column.InText ? " inside text" : "")})";
+            : $"'{column.Column}' ({Join([.. column.Kinds.Select(Plural)])}{(column.InText ? " inside text" : "")})";
+
+    private static string Join(string[] words) =>
+        words.Length == 1 ? words[0] : $"{string.Join(", ", words.SkipLast(1))} and {words[^1]}";
 
     private static string Plural(PersonalDataKind kind) =>
         kind switch
