@@ -73,6 +73,10 @@ internal sealed class NetworkTrainer(
         )!;
     }
 
+    /// <summary>Returns a trainer that reports to another observer.</summary>
+    public NetworkTrainer WithObserver(ITrainingObserver other) =>
+        new(job, other, time, batcher, record);
+
     /// <summary>Returns a trainer for any thread. It records no diagnostics, and gives LibTorch one thread.</summary>
     public NetworkTrainer ForAnyThread(ITrainingObserver threadSafe) =>
         new(

@@ -17,8 +17,7 @@ internal sealed class RowScreening(
     AttemptInput job,
     NetworkTrainer trainer,
     MemoryBudget budget,
-    ITrainingObserver observer,
-    Action<int, int> reportModels
+    ITrainingObserver observer
 )
 {
     /// <summary>The second pass trains without the rows that the first found to be probably wrong.</summary>
@@ -155,7 +154,11 @@ internal sealed class RowScreening(
         var classes = plan.Models[0].Model.Heads[0].Classes.Count;
         List<float[]> predictions = [];
         LabelNoiseModel? noise = null;
-        var (trained, total) = (0, Passes * plan.Models.Count * plan.Folds);
+        var progress = NetworkTrainer.Nothing with
+        {
+            TotalSteps = Passes * plan.Models.Count * plan.Folds,
+        };
+        var counted = trainer.WithObserver(new QuietObserver(observer, () => progress));
         for (var pass = 1; pass <= Passes; pass++)
         {
             var shuffled = new int[labels.Length];
@@ -181,14 +184,15 @@ internal sealed class RowScreening(
                             .Where(row => folds[row] != fold)
                             .Take(ScreeningPlan.MaxTrainingRows),
                     ];
-                    using var fitted = trainer.Learn(model, table.Take(training), table.Take([]));
+                    using var fitted = counted.Learn(model, table.Take(training), table.Take([]));
                     Predict(
                         fitted,
                         table,
                         Array.FindAll(shuffled, row => folds[row] == fold),
                         predictions[^1]
                     );
-                    reportModels(++trained, total);
+                    progress = progress with { Step = progress.Step + 1 };
+                    observer.OnProgress(progress, []);
                 }
             }
             noise = LabelNoiseModel.Fit(predictions, labels, classes, clean);
