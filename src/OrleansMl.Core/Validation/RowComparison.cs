@@ -57,6 +57,7 @@ internal sealed class RowComparison(
             if (
                 _violations.Count + _differences.Count == found
                 && columns[i] is { IsSingle: true, Expected.Moves: false }
+                && !_unchecked.Contains(columns[i].Column.Name)
                 && _distances.ElementAtOrDefault(measured) is { LInfinity: < MostRelated }
             )
                 sound.Add(i);

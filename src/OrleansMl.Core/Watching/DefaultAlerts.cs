@@ -89,7 +89,7 @@ public static class DefaultAlerts
         var pooled = Pool(windows, PooledForDrift);
         foreach (var (index, feature) in profile.Features.Index())
         {
-            if (feature.IsOutput || feature.IsDate || feature.Expected.Count == 0)
+            if (feature.IsOutput || feature.IsDate || feature.Expected.Count == 0 || feature.IsFreeText())
                 continue;
 
             var counts = pooled.Features[index];
@@ -101,7 +101,7 @@ public static class DefaultAlerts
                 Above = LargePsi + PsiNoise(feature, Math.Max(1, rows)),
             };
             double? value =
-                rows < Math.Max(MinRows, MinRowsPerBin * feature.BinCount) || feature.IsFreeText()
+                rows < Math.Max(MinRows, MinRowsPerBin * feature.BinCount)
                     ? null
                     : DistributionDistances.PopulationStability(counts.Bins, feature.Expected);
             Judge(judge, rule, profile, pooled, index, value);

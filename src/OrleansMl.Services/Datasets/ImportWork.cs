@@ -282,6 +282,7 @@ public sealed class ImportWork(
                 .. (verdict?.Anomalies ?? []).Select(anomaly =>
                     $"{(anomaly.Blocks ? "blocked" : "warning")}: {anomaly.Text}"
                 ),
+                .. verdict?.Note is { } skipped ? [skipped] : Array.Empty<string>(),
             ],
             Form = result.Form ?? parent?.Form,
             PersonalData = result.PersonalData,
