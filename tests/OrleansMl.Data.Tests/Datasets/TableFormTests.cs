@@ -246,6 +246,22 @@ public sealed class TableFormTests : IDisposable
     }
 
     [Fact]
+    public async Task Integers_appended_to_an_integer_column_are_not_suspected_to_be_dates()
+    {
+        var first = await _import.RunAsync(_import.File("a.csv", "id,x\n11,a\n12,b\n13,c\n"));
+        var result = await _import.RunAsync(
+            new DatasetImportRequest
+            {
+                Name = "d",
+                Files = [_import.File("b.csv", "id,x\n40000,a\n40001,b\n40002,c\n")],
+                AppendTo = Import.Commit(first),
+            }
+        );
+
+        Assert.DoesNotContain(result.Reading, note => note.Contains("serial date"));
+    }
+
+    [Fact]
     public async Task A_row_called_total_that_has_no_sums_stays()
     {
         var result = await _import.RunAsync(

@@ -150,7 +150,8 @@ internal sealed class ColumnDecisions
                 : facts.Sign == NumberText.Percent ? "in percent (10% is read as 10)"
                 : (facts.Sign ?? facts.Unit) is { } unit ? $"in {unit}"
                 : facts.FirstWord is ['(', ..] ? "with negative values in parentheses"
-                : SpreadsheetDay.Note(name, facts),
+                : set is null ? SpreadsheetDay.Note(name, facts)
+                : null,
         };
     }
 
