@@ -66,8 +66,8 @@ public static class ExpectationsWriter
         return $"""
                 # Expectations inferred from {dataset}. Review them, add the bounds that you know, and apply them:
                 #   oml dataset expect {dataset.Name} --set FILE
-                # Inferred bounds have a wide margin, and columns that change over time have none. Every column is also compared with the
-                # earlier rows. All keys: docs/guides/data/validation.md.
+                # Inferred bounds have a wide margin, and columns that change over time have none. Columns other than free text and
+                # identifiers are also compared with the earlier rows. All keys: docs/guides/data/validation.md.
 
                 """ + DocumentWriter.Write(new MappingNode(1, 1, keys));
     }

@@ -85,7 +85,11 @@ public static class AlertEvaluation
             return [(null, 0)];
         return profile
             .Features.Select((feature, index) => (Feature: (string?)feature.Name, Index: index))
-            .Where(target => profile.Features[target.Index].IsMeasuredBy(rule));
+            .Where(target =>
+                profile.Features[target.Index] is var feature
+                && feature.IsMeasuredBy(rule)
+                && !(DefaultAlerts.IsDrift(rule.Measure) && feature.IsFreeText())
+            );
     }
 
     private static double? Measure(
