@@ -283,7 +283,10 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     trainer.Model,
                     job.Dataset,
                     // These notes look for causes in the dataset's rows; online training writes its own.
-                    plan.Online is null ? evaluations : [],
+                    plan.Online
+                        is null
+                        ? evaluations
+                        : [],
                     plan.Model.Trees is null ? course.Losses : [],
                     trainer.Progress.Step
                 ),

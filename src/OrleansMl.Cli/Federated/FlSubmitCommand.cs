@@ -41,9 +41,7 @@ internal static class FlSubmitCommand
                 job,
                 () =>
                 {
-                    session.Line(
-                        $"{FlCommand.Status(job)}, for model {job.Spec.Model.RegisterAs}"
-                    );
+                    session.Line($"{FlCommand.Status(job)}, for model {job.Spec.Model.RegisterAs}");
                     session.Line($"watch it with: oml fl watch {job.Spec.Name}");
                 }
             );

@@ -26,7 +26,9 @@ internal static class FlowText
                 ("", f => f.Error ?? "")
             );
         if (flow.Firings.Any(firing => firing.Job is not null))
-            session.Line("to see a run's steps, and whether it promoted a model: oml work show RUN");
+            session.Line(
+                "to see a run's steps, and whether it promoted a model: oml work show RUN"
+            );
     }
 
     /// <summary>What will run, when and why.</summary>

@@ -149,7 +149,11 @@ internal static class PredictCommand
                 var explained = await client.ExplainAsync(instances, explanation, session.Stopping);
                 session.Result(explained, () => ExplanationText.Show(session, explained));
                 var isClassifier = explained.Predictions.Any(p => p.Probability is not null);
-                if (explanation.Method is ExplanationMethod.Shapley && isClassifier && !session.Json)
+                if (
+                    explanation.Method is ExplanationMethod.Shapley
+                    && isClassifier
+                    && !session.Json
+                )
                     session.Line("Values are raw scores (log-odds for two classes).");
                 if (!session.Json)
                     ShowPredictionId(session, explained);

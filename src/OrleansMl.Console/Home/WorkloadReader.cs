@@ -168,8 +168,7 @@ internal sealed class WorkloadReader(
             : row with
             {
                 Fraction = Divide(job.RowsDone, job.Rows),
-                Detail =
-                    $"{DisplayFormat.Count(job.RowsDone)} of {Plurals.Count(job.Rows, "row")}",
+                Detail = $"{DisplayFormat.Count(job.RowsDone)} of {Plurals.Count(job.Rows, "row")}",
             };
     }
 

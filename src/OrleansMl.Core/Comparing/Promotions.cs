@@ -56,8 +56,7 @@ public static class Promotions
         [
             .. (wholes.Exists(whole => whole.IsBetter) ? [] : wholes).Union(
                 slices.Where(slice =>
-                    slice.IsWorse
-                    && (wholes.Contains(slice) || (slice.PValue ?? 0) < Alpha / tests)
+                    slice.IsWorse && (wholes.Contains(slice) || (slice.PValue ?? 0) < Alpha / tests)
                 )
             ),
         ];
@@ -65,7 +64,11 @@ public static class Promotions
 
     private static string Describe(IReadOnlyList<SliceScore> slices) =>
         string.Join("; ", slices.Take(MostTold).Select(Describe))
-        + (slices.Count > MostTold ? $"; and {Plurals.Count(slices.Count - MostTold, "more slice")}" : "");
+        + (
+            slices.Count > MostTold
+                ? $"; and {Plurals.Count(slices.Count - MostTold, "more slice")}"
+                : ""
+        );
 
     private static string Describe(SliceScore slice)
     {

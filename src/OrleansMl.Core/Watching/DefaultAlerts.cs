@@ -89,7 +89,12 @@ public static class DefaultAlerts
         var pooled = Pool(windows, PooledForDrift);
         foreach (var (index, feature) in profile.Features.Index())
         {
-            if (feature.IsOutput || feature.IsDate || feature.Expected.Count == 0 || feature.IsFreeText())
+            if (
+                feature.IsOutput
+                || feature.IsDate
+                || feature.Expected.Count == 0
+                || feature.IsFreeText()
+            )
                 continue;
 
             var counts = pooled.Features[index];

@@ -18,7 +18,11 @@ public static class WatchMeasures
         ArgumentNullException.ThrowIfNull(profile);
         ArgumentNullException.ThrowIfNull(counts);
         var measures = new Dictionary<WatchMeasure, double>();
-        if (profile.Expected.Count > 0 && counts.Count + counts.Missing > 0 && !profile.IsFreeText())
+        if (
+            profile.Expected.Count > 0
+            && counts.Count + counts.Missing > 0
+            && !profile.IsFreeText()
+        )
         {
             var (live, reference) = Distributions(profile, counts);
             measures[WatchMeasure.Psi] = DistributionDistances.PopulationStability(live, reference);

@@ -286,7 +286,14 @@ public sealed class PromoteWork(
             };
 
         List<string> problems = [];
-        var own = await reports.GetAsync(work, version, [.. needed[false]], dataset, problems, stop);
+        var own = await reports.GetAsync(
+            work,
+            version,
+            [.. needed[false]],
+            dataset,
+            problems,
+            stop
+        );
         if (holder is not null)
             holder = holder with
             {

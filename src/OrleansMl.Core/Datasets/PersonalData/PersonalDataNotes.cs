@@ -43,7 +43,10 @@ public static class PersonalDataNotes
     private static string List(IEnumerable<PersonalColumn> columns)
     {
         var all = columns.Select(Describe).ToList();
-        var more = all.Count > MostColumns ? $" and {Plurals.Count(all.Count - MostColumns, "more column")}" : "";
+        var more =
+            all.Count > MostColumns
+                ? $" and {Plurals.Count(all.Count - MostColumns, "more column")}"
+                : "";
         return string.Join(", ", all.Take(MostColumns)) + more;
     }
 

@@ -47,7 +47,9 @@ public sealed class LabelFile
         DatasetColumn[] key = [.. labeling.Key.Select(name => schema.First(c => c.Name == name))];
         if (Add(LabelColumns.Row) < 0)
             _key = AddKey(key);
-        else if (Array.TrueForAll(key, c => c.Shape.Count == 0 && Has(LabelColumns.HeaderOf(c.Name))))
+        else if (
+            Array.TrueForAll(key, c => c.Shape.Count == 0 && Has(LabelColumns.HeaderOf(c.Name)))
+        )
             _repeatedKey = new RepeatedKey(
                 key,
                 Array.ConvertAll(key, column => Add(LabelColumns.HeaderOf(column.Name)))
