@@ -17,6 +17,7 @@ internal sealed class DesignRows
     private readonly List<(FeatureColumn Column, PixelConverter? Pixels, int Start)> _dense = [];
     private readonly List<(FeatureColumn.Category Column, int Start)> _marked = [];
     private readonly float[] _pixels;
+    private readonly Lazy<SparseNumbers?> _sparse;
 
     /// <summary>Prepares for a table.</summary>
     /// <param name="table">One or more rows.</param>
@@ -46,6 +47,7 @@ internal sealed class DesignRows
         _pixels = new float[
             _dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Pixels.Width) ?? 0
         ];
+        _sparse = new(() => SparseNumbers.TryCreate(this));
     }
 
     /// <summary>Rows in all.</summary>
@@ -69,6 +71,9 @@ internal sealed class DesignRows
     /// <summary>The loaded rows' places of ones.</summary>
     public int[] Marks { get; }
 
+    /// <summary>All rows' non-zero numbers; null unless most numbers are zero. The first use overwrites the loaded rows.</summary>
+    public SparseNumbers? Sparse => _sparse.Value;
+
     /// <summary>Loads the rows from <paramref name="start"/> on; returns how many.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int Load(int start)
@@ -90,6 +95,14 @@ internal sealed class DesignRows
                     to[j] = from[j];
             }
         }
+        return LoadMarks(start);
+    }
+
+    /// <summary>Loads only the <see cref="Marks"/> of the rows from <paramref name="start"/> on; returns the number of rows.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int LoadMarks(int start)
+    {
+        var count = Math.Min(ChunkRows, Rows - start);
         for (var c = 0; c < _marked.Count; c++)
         {
             var (column, place) = _marked[c];

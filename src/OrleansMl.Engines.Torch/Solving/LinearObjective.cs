@@ -116,12 +116,12 @@ internal sealed class LinearObjective
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Pass(double[] weights, double[] gradient, ScoreStep step)
     {
-        var numbers = _rows.Numbers;
+        var (numbers, sparse) = (_rows.Numbers, _rows.Sparse);
         var scores = _scores.AsSpan(0, _loss.Outputs);
         _categories?.Begin(weights);
         for (var start = 0; start < Rows; start += DesignRows.ChunkRows)
         {
-            var count = _rows.Load(start);
+            var count = sparse is null ? _rows.Load(start) : _rows.LoadMarks(start);
             for (var i = 0; i < count; i++)
             {
                 var values = _rows.Values.AsSpan(i * numbers, numbers);
@@ -130,7 +130,7 @@ internal sealed class LinearObjective
                 for (var k = 0; k < scores.Length; k++)
                 {
                     var own = weights.AsSpan(k * Stride, Stride);
-                    var score = own[^1] + Kernels.Dot(values, own);
+                    var score = own[^1] + (sparse?.Dot(start + i, own) ?? Kernels.Dot(values, own));
                     foreach (var mark in marks)
                         score += own[mark];
                     scores[k] = score;
@@ -145,7 +145,10 @@ internal sealed class LinearObjective
                     var own = gradient.AsSpan(k * Stride, Stride);
                     var score = scores[k];
                     own[^1] += score;
-                    Kernels.Add(score, values, own);
+                    if (sparse is null)
+                        Kernels.Add(score, values, own);
+                    else
+                        sparse.Add(score, start + i, own);
                     foreach (var mark in marks)
                         own[mark] += score;
                 }

@@ -62,6 +62,33 @@ public sealed class StreamedTrainingTests : IDisposable
         Assert.Contains(streamed.Notes, note => note.Contains($"of the {2_000:N0} test rows"));
     }
 
+    // Rows in memory take the solver's sparse path, and streamed rows its dense path.
+    [Fact]
+    public void A_linear_model_of_hashed_text_has_the_weights_of_one_in_memory()
+    {
+        var data = Sorted(new MemoryDataset(900, 100, 100))
+            .Text("note", row => $"word{row % 11} term{row % 17} class{Math.Min(row / 300, 2)}");
+        const string Config = """
+            model: sorted
+            dataset: memory
+            input_features: [{ name: x, type: number }, { name: note, type: text }, { name: shop, type: category }]
+            output_features: [{ name: label, type: category }]
+
+            """ + Linear;
+
+        var (streamed, held) = (TrainWith(limit: 200_000), TrainWith(limit: null));
+
+        Assert.Contains(streamed.Notes, note => note.Contains("streamed from disk"));
+        Assert.Equal(Weights(held), Weights(streamed));
+
+        TrainingOutcome TrainWith(long? limit)
+        {
+            using var observer = new RecordingObserver();
+            var job = _bench.Job(data, Config) with { MemoryLimitBytes = limit };
+            return Engine(data).Train(job, observer);
+        }
+    }
+
     [Theory]
     [InlineData(Trees)]
     [InlineData(
