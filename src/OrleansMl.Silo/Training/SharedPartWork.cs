@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
@@ -22,6 +23,7 @@ internal sealed partial class SharedPartWork(
 ) : IWork<SharedPart, SharedRounds>
 {
     private const string Rounds = "rounds";
+    private static readonly TimeSpan AttemptCheckInterval = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc/>
     public async Task<SharedRounds> RunAsync(
@@ -29,16 +31,61 @@ internal sealed partial class SharedPartWork(
         CancellationToken stop
     )
     {
+        var counted = new StrongBox<int>(work.Checkpoint?.Rounds ?? 0);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var watching = WatchAttemptAsync(work.Document, ended);
+        try
+        {
+            await TrainAsync(work, counted, ended.Token);
+        }
+        catch (Exception e) when (ended.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            LogLost(e, work.Document.Run, work.Document.Place);
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await watching;
+        }
+        return new SharedRounds(counted.Value);
+    }
+
+    /// <summary>
+    /// Cancels <paramref name="ended"/> once the leader's attempt is over; never throws. A leader that has died cannot end its parts,
+    /// and the run's next attempt needs their slots.
+    /// </summary>
+    private async Task WatchAttemptAsync(SharedPart ask, CancellationTokenSource ended)
+    {
+        while (!ended.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(AttemptCheckInterval, services.Time, ended.Token);
+                if (await FindRunAsync(ask, ended.Token) is null)
+                    await ended.CancelAsync();
+            }
+            catch (Exception e)
+            {
+                // The run's grain may be moving to another silo, which says nothing about the attempt.
+                if (!ended.IsCancellationRequested)
+                    LogUnchecked(e, ask.Run, ask.Place);
+            }
+        }
+    }
+
+    private async Task TrainAsync(
+        WorkContext<SharedPart, SharedRounds> work,
+        StrongBox<int> counted,
+        CancellationToken stop
+    )
+    {
         var ask = work.Document;
         var meeting = grains.GetGrain<ISharedTraining>(SharedPart.KeyOf(ask.Run, ask.Attempt));
         TrainingPart? part;
         while ((part = await meeting.JoinAsync(ask.Place, stop)) is null)
-        {
-            if (await FindRunAsync(ask, stop) is null)
-                return new SharedRounds(0);
-        }
+            stop.ThrowIfCancellationRequested();
         if (part.Of == 0 || await FindRunAsync(ask, stop) is not { } run)
-            return new SharedRounds(0);
+            return;
         var dataset =
             await grains
                 .GetGrain<IDatasetGrain>(run.Spec.Dataset.Name)
@@ -66,19 +113,21 @@ internal sealed partial class SharedPartWork(
                 kill,
                 verdict => LogKilled(ask.Run, ask.Place, verdict.Error),
                 (channel, process, watch) =>
-                    FollowAsync(work, meeting, channel, process, watch, kill)
+                    FollowAsync(work, counted, meeting, channel, process, watch, kill)
             );
-            return await devices.GuardAsync(job.Device, worker, stop);
+            await devices.GuardAsync(job.Device, worker, stop);
         }
         finally
         {
-            await meeting.LeaveAsync(ask.Place);
+            // Not awaited: an unresponsive leader must not keep this slot busy.
+            meeting.LeaveAsync(ask.Place).Ignore();
             Directory.Delete(scratch, recursive: true);
         }
     }
 
     private async Task<SharedRounds> FollowAsync(
         WorkContext<SharedPart, SharedRounds> work,
+        StrongBox<int> counted,
         ISharedTraining meeting,
         WorkerChannel channel,
         WorkerProcess process,
@@ -87,10 +136,9 @@ internal sealed partial class SharedPartWork(
     )
     {
         var ask = work.Document;
-        var counted = work.Checkpoint?.Rounds ?? 0;
         var idle = Channel.CreateUnbounded<int>();
         idle.Writer.TryWrite(0);
-        var telling = ForwardRoundsAsync(ask, meeting, channel, idle.Reader, kill.Token);
+        var telling = ForwardRoundsAsync(ask, meeting, channel, idle.Reader, kill);
         try
         {
             while (await channel.ReceiveAsync(kill.Token) is { } message)
@@ -104,19 +152,17 @@ internal sealed partial class SharedPartWork(
                             change.Path,
                             kill.Token
                         );
-                        if (
-                            await meeting.SendAsync(
-                                new SharedChange(change.Round, ask.Place, content)
-                            )
-                        )
-                            counted++;
+                        var update = new SharedChange(change.Round, ask.Place, content);
+                        if (await meeting.SendAsync(update).WaitAsync(kill.Token))
+                            counted.Value++;
                         else
                             await services.Store.DeleteAsync(content, kill.Token);
                         idle.Writer.TryWrite(change.Round);
-                        await work.ReportAsync(counted, null, Rounds, new SharedRounds(counted));
+                        var rounds = new SharedRounds(counted.Value);
+                        await work.ReportAsync(rounds.Rounds, null, Rounds, rounds);
                         break;
                     case WorkerCompleted:
-                        return new SharedRounds(counted);
+                        return new SharedRounds(counted.Value);
                     case WorkerFailed { Kind: WorkerFailureKind.InvalidInput } failed:
                         throw new InvalidInputException(failed.Message);
                     case WorkerFailed { Kind: WorkerFailureKind.DeviceError } failed:
@@ -136,15 +182,19 @@ internal sealed partial class SharedPartWork(
         }
     }
 
-    /// <summary>Hands the worker the newest round each time that it has nothing to do, until the training is over.</summary>
+    /// <summary>
+    /// Hands the worker the newest round each time that it has nothing to do, until the training is over. A failure kills the worker,
+    /// which would otherwise wait forever, and fails this attempt of the part.
+    /// </summary>
     private async Task ForwardRoundsAsync(
         SharedPart ask,
         ISharedTraining meeting,
         WorkerChannel channel,
         ChannelReader<int> idle,
-        CancellationToken cancellationToken
+        CancellationTokenSource kill
     )
     {
+        var cancellationToken = kill.Token;
         IArtifactLease? weights = null;
         try
         {
@@ -155,9 +205,10 @@ internal sealed partial class SharedPartWork(
                 while (weights is null)
                 {
                     var round = await meeting.NextAsync(ask.Place, after, cancellationToken);
-                    if (round is null && await FindRunAsync(ask, cancellationToken) is not null)
+                    cancellationToken.ThrowIfCancellationRequested();
+                    if (round is null)
                         continue;
-                    if (round is null or { Round: 0 })
+                    if (round.Round == 0)
                     {
                         await channel.SendAsync(new RoundStarted(), cancellationToken);
                         return;
@@ -180,10 +231,12 @@ internal sealed partial class SharedPartWork(
                 }
             }
         }
-        catch (Exception e)
+        catch (Exception)
         {
-            if (!cancellationToken.IsCancellationRequested)
-                LogLost(e, ask.Run, ask.Place);
+            if (cancellationToken.IsCancellationRequested)
+                return;
+            await kill.CancelAsync();
+            throw;
         }
         finally
         {
@@ -225,8 +278,14 @@ internal sealed partial class SharedPartWork(
     private partial void LogKilled(TrainingRunId run, int place, string reason);
 
     [LoggerMessage(
-        LogLevel.Warning,
-        "Run {Run}: shard {Place} no longer receives synchronization rounds"
+        LogLevel.Information,
+        "Run {Run}: shard {Place} stops, because the leader's attempt has ended"
     )]
     private partial void LogLost(Exception exception, TrainingRunId run, int place);
+
+    [LoggerMessage(
+        LogLevel.Debug,
+        "Run {Run}: shard {Place} could not check whether the leader's attempt is still running"
+    )]
+    private partial void LogUnchecked(Exception exception, TrainingRunId run, int place);
 }

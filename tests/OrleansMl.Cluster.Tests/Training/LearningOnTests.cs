@@ -46,7 +46,7 @@ public sealed class LearningOnTests(ClusterFixture cluster, ITestOutputHelper ou
     }
 
     [Fact]
-    public async Task A_silo_that_dies_costs_a_shared_training_its_part_of_a_round()
+    public async Task A_distributed_run_survives_the_loss_of_its_leader_and_then_of_a_follower()
     {
         var run = await SubmitAsync(
             "shared",
@@ -61,17 +61,24 @@ public sealed class LearningOnTests(ClusterFixture cluster, ITestOutputHelper ou
             snapshot => snapshot.Phase == TrainingRunPhase.Running && snapshot.Progress?.Step > 300
         );
         var leader = ClusterFixture.SiloOf(seen);
-        var part = await cluster.Client.Work.GetAsync("shared.1.1", Token);
-        var other = part.Attempts[^1].Slot.Split('/')[0];
-        output.WriteLine($"{leader} leads; {other} is killed at step {seen.Progress?.Step}");
-        Assert.NotEqual(leader, other);
+        output.WriteLine($"the leader {leader} is killed at step {seen.Progress?.Step}");
+        await cluster.Script.RunAsync("kill", leader);
+
+        // The parts of the first attempt hold both remaining slots until they end.
+        var resumed = await cluster.AtWorkAsync(run, after: 1);
+        var other = Enumerable
+            .Range(1, 3)
+            .Select(number => $"silo-{number}")
+            .Single(silo => silo != leader && silo != ClusterFixture.SiloOf(resumed));
+        output.WriteLine($"the follower {other} is killed at step {resumed.Progress?.Step}");
         await cluster.Script.RunAsync("kill", other);
 
         var ended = await cluster.WatchAsync(run, snapshot => snapshot.EndedAt is not null);
         await cluster.Script.RunAsync("scale", "3");
 
         Assert.Equal(TrainingRunPhase.Succeeded, ended.Phase);
-        Assert.Equal(1, ended.Attempt);
+        Assert.Equal(2, ended.Attempt);
+        Assert.Contains(ended.Notes, note => note.Contains("2 of the 3 requested workers"));
         var accuracy = ended.Evaluations.Single(e => e.Split == "test").Metrics["accuracy"];
         Assert.True(accuracy > 0.95, $"{accuracy}");
     }
