@@ -65,6 +65,7 @@ internal sealed class FollowedRounds(
         codec.Encode(layout, change, residual, ref random, builder);
         var about = SharedWeights.Unique();
         about[SharedWeights.ExamplesKey] = examples.ToString(CultureInfo.InvariantCulture);
+        about[SharedWeights.PlaceKey] = place.ToString(CultureInfo.InvariantCulture);
         SharedWeights.Write(path, builder.Build(about));
     }
 }

@@ -27,6 +27,7 @@ internal sealed class LeadingRounds
     private readonly double _mostExamples;
     private readonly int _bits;
     private readonly float[] _velocity;
+    private readonly HashSet<int> _senders = [];
     private float[] _base = [];
     private int _round;
 
@@ -67,6 +68,17 @@ internal sealed class LeadingRounds
     /// <summary>Slots whose changes were in the last round, this one included; null: none has ended.</summary>
     public int? Slots { get; private set; }
 
+    /// <summary>Returns the places of the followers whose changes were not in the last round.</summary>
+    /// <param name="workers">The number of workers, including the leader.</param>
+    public IReadOnlyList<int> FindAbsent(int workers) =>
+        // A change without a place may be that of any follower, so only the number of absent ones is certain.
+        [
+            .. Enumerable
+                .Range(1, workers - 1)
+                .Where(place => !_senders.Contains(place))
+                .Take(workers - (Slots ?? workers)),
+        ];
+
     /// <summary>Begins a round with the network as it is.</summary>
     public void Open(long step, long until)
     {
@@ -87,6 +99,7 @@ internal sealed class LeadingRounds
         using var sum = new FixedPointSum(own.Length);
         var (updates, total) = (0, 0L);
         Add(own, examples);
+        _senders.Clear();
         foreach (var path in _rounds.Collect(_round, stop))
         {
             using var file = UpdateFile.Open(
@@ -95,6 +108,8 @@ internal sealed class LeadingRounds
                 _weights.Codec
             );
             file.Read(0, 0, own);
+            if (file.Metadata.TryGetValue(SharedWeights.PlaceKey, out var sender))
+                _senders.Add(int.Parse(sender, CultureInfo.InvariantCulture));
             Add(
                 own,
                 long.Parse(file.Metadata[SharedWeights.ExamplesKey], CultureInfo.InvariantCulture)

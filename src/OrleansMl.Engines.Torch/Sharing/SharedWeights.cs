@@ -13,6 +13,9 @@ internal sealed class SharedWeights(NetworkParameters parameters, WorkersConfig 
     /// <summary>Says in a change's file how many examples it was learnt from.</summary>
     public const string ExamplesKey = "examples";
 
+    /// <summary>The metadata key of the sender's place in a change's file. Release 0.2.0 does not write it.</summary>
+    public const string PlaceKey = "place";
+
     /// <summary>The arrays' names and shapes.</summary>
     public UpdateLayout Layout { get; } =
         UpdateLayout.Of([.. parameters.All.Select(parameter => parameter.Spec)]);

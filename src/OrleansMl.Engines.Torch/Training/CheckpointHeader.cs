@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Diagnostics;
 using OrleansMl.Engines.Torch.Online;
+using OrleansMl.Engines.Torch.Sharing;
 
 namespace OrleansMl.Engines.Torch.Training;
 
@@ -62,4 +63,7 @@ internal sealed record CheckpointHeader
 
     /// <summary>The measurements of the diagnostics so far.</summary>
     public TrainingHistory? History { get; init; }
+
+    /// <summary>The rounds that the workers of a distributed run have missed so far.</summary>
+    public RoundParticipation? Participation { get; init; }
 }

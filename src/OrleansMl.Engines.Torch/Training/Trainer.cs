@@ -45,6 +45,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly string _folder;
     private readonly bool _hasDropout;
     private readonly long _restoredSteps;
+    private RoundParticipation _participation = RoundParticipation.None;
     private int _orderedEpoch;
     private long _step;
     private long _firstStep;
@@ -232,6 +233,8 @@ internal sealed class Trainer : TrainingAttempt
             yield return $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started.";
         if (_part.Of > 1)
             yield return $"The training rows were divided among {_part.Of} workers. The training scores and the baseline's predictions are based on the first worker's {Tables.Train.Rows:N0} rows only. Validation and test rows were not divided.";
+        if (_participation.Describe() is { } missed)
+            yield return missed;
     }
 
     private void TakeStep()
@@ -323,6 +326,7 @@ internal sealed class Trainer : TrainingAttempt
         if (_step < _until)
             return false;
         _rounds.Close(_learnt, Observer.Stop);
+        _participation = _participation.Add(_rounds.FindAbsent(_part.Of), _until - _begun);
         _stepsAtOnce = (_until - _begun) * _part.Of;
         // The others train while this slot scores.
         BeginRound();
@@ -411,6 +415,7 @@ internal sealed class Trainer : TrainingAttempt
                 Best = _earlyStopping?.Best,
                 EpochsWithout = _earlyStopping?.EpochsWithout ?? 0,
                 History = _recorder?.History,
+                Participation = _rounds is null ? null : _participation,
             },
             Model = Network.Parameters.ToArrays(),
             Optimizer = Slots.ToDictionary(
@@ -429,6 +434,7 @@ internal sealed class Trainer : TrainingAttempt
             );
 
         _step = checkpoint.Header.Step / _part.Of;
+        _participation = checkpoint.Header.Participation ?? RoundParticipation.None;
         Network.Parameters.Set(checkpoint.Model);
         foreach (var (slot, values) in checkpoint.Optimizer)
         {

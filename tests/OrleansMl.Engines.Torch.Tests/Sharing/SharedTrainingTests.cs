@@ -34,6 +34,32 @@ public sealed class SharedTrainingTests : IDisposable
         // A third of the rows, all of the test.
         Assert.Equal([160L, 60L, 60L], first.Evaluations.Select(e => e.Examples));
         Assert.Contains(first.Notes, note => note.Contains("the first worker's 160 rows only"));
+        Assert.DoesNotContain(first.Notes, note => note.Contains("synchronization round"));
+    }
+
+    [Fact]
+    public void Missed_rounds_are_reported_even_after_the_run_was_resumed()
+    {
+        var dataset = Examples.Corners(480, 60, 60);
+        var engine = new TorchTrainingEngine(dataset, TimeProvider.System);
+        var job = _bench.Job(dataset, Config) with { Part = new TrainingPart(0, 3) };
+        // An epoch has rounds of 4, 4 and 2 steps; the second worker is absent in the first epoch.
+        using var interrupted = new RecordingObserver { HandOverAfter = 30 };
+        engine.Train(job, interrupted, new Others(changes => [changes[1]]));
+
+        using var observer = new RecordingObserver();
+        var outcome = engine.Train(
+            _bench.Job(dataset, Config, interrupted.Checkpoints[^1].Path) with
+            {
+                Part = job.Part,
+            },
+            observer,
+            new Others(changes => changes)
+        );
+
+        var note = Assert.Single(outcome.Notes, text => text.Contains("synchronization round"));
+        Assert.StartsWith("Of 18 synchronization rounds, worker 2 missed 3, because", note);
+        Assert.Contains("includes 10 lost steps", note);
     }
 
     [Fact]
