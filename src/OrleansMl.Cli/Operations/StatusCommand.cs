@@ -45,6 +45,7 @@ internal static class StatusCommand
                             "run",
                             s =>
                                 s.Run?.Value
+                                ?? s.Work
                                 ?? (
                                     s.Attempt > 0 ? "in use"
                                     : s.Draining ? "draining"

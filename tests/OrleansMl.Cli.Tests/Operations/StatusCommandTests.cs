@@ -81,6 +81,7 @@ public sealed class StatusCommandTests
     {
         await using var gateway = await FakeGateway.StartAsync();
         var slots = Status.Pool.Slots.Select(slot => slot with { Run = null }).ToList();
+        slots.Add(slots[0] with { Slot = "silo-1/cpu:1", Work = "r7.2.1" });
         gateway.OnJson(
             "GET",
             "/api/v1/status",
@@ -93,6 +94,7 @@ public sealed class StatusCommandTests
         var run = await CliRun.Of(gateway, "status");
 
         Assert.Contains("in use", run.Out);
+        Assert.Contains("r7.2.1", run.Out);
         Assert.DoesNotContain("idle", run.Out);
     }
 
