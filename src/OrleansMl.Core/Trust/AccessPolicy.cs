@@ -22,7 +22,7 @@ public sealed class AccessPolicy(IProjects projects)
         if (rule.Any == Permission.None)
             return "This operation has no access rule, so it is denied to all callers.";
         if ((caller.Anywhere & rule.Any) == Permission.None)
-            return $"'{caller.Name}' is not allowed to perform this operation. It requires one of the roles {RolePermissions.RolesWith(rule.Any)}.";
+            return $"'{caller.Name}' is not allowed to perform this operation. It requires {RolePermissions.DescribeRequired(rule.Any)}.";
 
         var denial = rule.Target switch
         {
@@ -88,7 +88,7 @@ public sealed class AccessPolicy(IProjects projects)
         ArgumentNullException.ThrowIfNull(caller);
         return caller.Has(any, project)
             ? null
-            : $"'{caller.Name}' is not allowed to perform this operation in project '{project}'. It requires one of the roles {RolePermissions.RolesWith(any)} in that project.";
+            : $"'{caller.Name}' is not allowed to perform this operation in project '{project}'. It requires {RolePermissions.DescribeRequired(any)} in that project.";
     }
 
     /// <summary>Checks whether a caller administers every project in which a key has a role.</summary>
@@ -140,7 +140,7 @@ public sealed class AccessPolicy(IProjects projects)
     private string? ClusterDenial(AccessGrant caller, Permission any) =>
         CoversCluster(caller, any)
             ? null
-            : $"'{caller.Name}' is not allowed to perform this operation, which concerns the whole cluster. It requires one of the roles {RolePermissions.RolesWith(any)} in all projects.";
+            : $"'{caller.Name}' is not allowed to perform this operation, which concerns the whole cluster. It requires {RolePermissions.DescribeRequired(any)} in all projects.";
 
     private bool IsShared(
         AccessGrant caller,
@@ -172,7 +172,7 @@ public sealed class AccessPolicy(IProjects projects)
     {
         var owner = projects.OwnerOf(name);
         var denial =
-            $"'{caller.Name}' is not allowed to perform this operation on {kind.Noun()} '{name}'. It requires one of the roles {RolePermissions.RolesWith(any)} in project '{owner}'.";
+            $"'{caller.Name}' is not allowed to perform this operation on {kind.Noun()} '{name}'. It requires {RolePermissions.DescribeRequired(any)} in project '{owner}'.";
         if (IsShared(caller, Shareable, kind, name))
             return $"{denial} Sharing allows only reading the resource and calling a model.";
 

@@ -38,6 +38,15 @@ public static class RolePermissions
         return roles.Aggregate(Permission.None, (all, role) => all | Of(role));
     }
 
+    /// <summary>Returns a phrase such as <c>the role admin</c> or <c>one of the roles operator, admin</c>.</summary>
+    public static string DescribeRequired(Permission any)
+    {
+        var roles = RolesWith(any);
+        return roles.Contains(',', StringComparison.Ordinal)
+            ? $"one of the roles {roles}"
+            : $"the role {roles}";
+    }
+
     /// <summary>The roles that have any of the permissions, for messages.</summary>
     public static string RolesWith(Permission any) =>
         string.Join(

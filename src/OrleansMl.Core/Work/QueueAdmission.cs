@@ -1,3 +1,4 @@
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Work;
@@ -26,13 +27,13 @@ internal static class QueueAdmission
 
         var sameType = queued.Count(other => other.Work.Type == work.Work.Type);
         if (sameType >= limit)
-            return $"The queue is full: '{work.Work.Id}' was rejected because {sameType} tasks of the same type are waiting (limit: {limit}); submit it again later.";
+            return $"The queue is full: '{work.Work.Id}' was rejected because {Plurals.Count(sameType, "task of the same type is", "tasks of the same type are")} waiting (limit: {limit}); submit it again later.";
 
         if (quota is null || IsChild(work))
             return null;
         return queued.Count < quota
             ? null
-            : $"Project '{project}' has reached its quota of queued tasks: '{work.Work.Id}' was rejected because {queued.Count} tasks are waiting (quota: {quota}); submit it again later, or ask a cluster administrator to raise the quota.";
+            : $"Project '{project}' has reached its quota of queued tasks: '{work.Work.Id}' was rejected because {Plurals.Count(queued.Count, "task is", "tasks are")} waiting (quota: {quota}); submit it again later, or ask a cluster administrator to raise the quota.";
     }
 
     // Tasks started by a search, a flow, a report or a training run are exempt from the quota. Otherwise queued parents could use it up, while

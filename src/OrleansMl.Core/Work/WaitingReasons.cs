@@ -8,6 +8,17 @@ internal static class WaitingReasons
     /// <summary>Returns the reason, or null if the task only waits for a suitable slot to become free.</summary>
     public static string? Find(PooledWork work, IReadOnlyList<LiveSlot> live, ProjectSlots projects)
     {
+        // Reported first, because adding a silo would not help.
+        var project = projects.ProjectOf(work);
+        var accepted = Accelerators
+            .KindsFor(work.Accelerator, work.Or)
+            .Where(kind => kind != Accelerators.Auto)
+            .Select(Accelerators.OfKind)
+            .Distinct()
+            .ToList();
+        if (accepted.TrueForAll(accelerator => projects.Quota(project, accelerator) == 0))
+            return $"Project '{project}' has a quota of 0 {string.Join(" and 0 ", accepted)} slots, so the task cannot start. Ask a cluster administrator to raise the quota.";
+
         if (work.OnSilo is { } silo && live.All(slot => slot.Silo.Silo != silo))
             return $"The task can run only on silo {silo}, which is not in the cluster.";
 
@@ -42,7 +53,6 @@ internal static class WaitingReasons
         if (accelerators.Exists(accelerator => projects.IsWithinQuota(work, accelerator)))
             return null;
 
-        var project = projects.ProjectOf(work);
         var quotas = accelerators.Select(accelerator =>
             $"{projects.Held(project, accelerator)} of {projects.Quota(project, accelerator)} {accelerator} slots"
         );

@@ -153,7 +153,7 @@ public sealed class SlotSchedulingTests
         pool.Dispatch();
 
         Assert.Contains(
-            "quota of queued tasks",
+            "quota of queued tasks: 'a.s3' was rejected because 1 task is waiting",
             pool.Leasing.FindRejection(Request("a.s3", "search"), 100),
             StringComparison.Ordinal
         );
@@ -187,6 +187,7 @@ public sealed class SlotSchedulingTests
     [InlineData("x", "auto", 1, "north", "No silo with a compute slot has the labels zone=north.")]
     [InlineData("x", "cpu", 2, null, "The task needs 2 slots on one silo")]
     [InlineData("a.x", "auto", 1, null, "quota of project 'a', which uses 1 of 1 cpu slots.")]
+    [InlineData("a.x", "cuda", 1, null, "Project 'a' has a quota of 0 cuda slots")]
     public void A_task_that_no_slot_can_take_has_a_reason(
         string id,
         string accelerator,
@@ -195,7 +196,7 @@ public sealed class SlotSchedulingTests
         string? expected
     )
     {
-        var pool = new SimulatedPool(["cpu:0", "cuda:0"], Project("a", cpu: 1));
+        var pool = new SimulatedPool(["cpu:0", "cuda:0"], Project("a", cpu: 1, cuda: 0));
         pool.BrokenDevices.Add("cuda:0");
         Dictionary<string, string> labels = zone is null ? [] : new() { ["zone"] = zone };
         pool.Enqueue(
