@@ -47,7 +47,7 @@ internal sealed class AnalysisContext : IDisposable
     /// <summary>The plan of the trained model. An ensemble has none; its members are in <see cref="Training"/>.</summary>
     public ModelPlan Plan => _plan.Value;
 
-    /// <summary>The version's configuration, planned again on its dataset without a warm start.</summary>
+    /// <summary>The version's configuration, planned again on its dataset. It must not have a warm start.</summary>
     public TrainingPlan Training => _training.Value;
 
     /// <summary>The network with the version's weights. They require no gradients, so a backward pass computes only those of the inputs.</summary>

@@ -56,6 +56,23 @@ public sealed class MembershipSectionTests
     }
 
     [Fact]
+    public void A_fine_tuned_version_skips_the_shadow_models()
+    {
+        const string Config =
+            "{ model: m, dataset: rows, start_from: m@1, input_features: all, output_features: [{ name: y, type: binary }] }";
+        var context = Context(errorOf: _ => 1);
+
+        var writer = Write(
+            context with
+            {
+                Version = context.Version with { Lineage = new() { Config = Config } },
+            }
+        );
+
+        Assert.Contains("this fine-tuned version", string.Join(' ', writer.Build().Notes));
+    }
+
+    [Fact]
     public void Slow_drift_in_a_split_by_time_is_not_mistaken_for_membership()
     {
         var context = Context(errorOf: row => 1 + (row / 5_000.0));

@@ -88,6 +88,8 @@ internal static class ShadowAttack
             { Version.Lineage.Privacy: not null } =>
                 "shadow models are trained without differential privacy, so they would not resemble this version",
             { Options.ShadowModels: 0 } => "shadow_models is 0",
+            _ when ReportTarget.ConfigOf(context.Version)?.StartFrom is not null =>
+                "shadow models are trained from scratch, so they would not resemble this fine-tuned version",
             _ => context.WorkerObstacle,
         };
 
