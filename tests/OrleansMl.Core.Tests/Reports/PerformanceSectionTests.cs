@@ -212,6 +212,16 @@ public sealed class PerformanceSectionTests
             groups.Single(group => group[0].Text == "east")[2].Number!.Value,
             section.Metrics.Single(metric => metric.Name == "worst_accuracy_by_region").Value
         );
+        var table = section.Tables.Single(each => each.Name == "groups_region");
+        foreach (var rate in "recall false_positive_rate predicted_positive_rate".Split(' '))
+        {
+            var index = table.Columns.ToList().IndexOf(rate);
+            var rates = groups.Select(group => group[index].Number!.Value).ToList();
+            Assert.Equal(
+                rates.Max() - rates.Min(),
+                section.Metrics.Single(metric => metric.Name == $"{rate}_gap_by_region").Value
+            );
+        }
         Assert.Contains("'east'", findings.Single(finding => finding.Code == "weak_group").Message);
     }
 

@@ -34,6 +34,22 @@ internal static class GroupScores
         MeanResidual,
     ];
 
+    /// <summary>The rates of two classes whose gaps are fairness criteria.</summary>
+    private static readonly (string Metric, string Criterion)[] FairnessRates =
+    [
+        (MetricNames.Recall, "equal opportunity"),
+        (FalsePositiveRate, "predictive equality"),
+        (SelectionRate, "demographic parity"),
+        (MetricNames.Precision, "predictive parity"),
+    ];
+
+    /// <summary>Returns a column's name as the names of metrics spell it.</summary>
+    public static string NameOf(string column) =>
+        string.Concat(column.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_'));
+
+    /// <summary>Returns the name of the metric that counts a column's ignored groups. Every report that groups by the column has it.</summary>
+    public static string SmallGroupsMetric(string column) => $"small_groups_by_{NameOf(column)}";
+
     public static void Write(ScoredRows scored, string column, SectionWriter section)
     {
         var rows = scored.Context.Evaluated;
@@ -55,14 +71,17 @@ internal static class GroupScores
             .OrderBy(group => group.Key)
             .Select(group => Score(scored, bins.Label(group.Key), [.. group]))
             .ToList();
-        var name = string.Concat(
-            column.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_')
-        );
+        var name = NameOf(column);
 
         section.Add(Table(scored, column, name, groups));
         section.Add(Chart(scored, column, name, groups));
 
         var large = groups.FindAll(group => group.Rows.Length >= SliceSearch.MinRows);
+        section.AddMetric(
+            SmallGroupsMetric(column),
+            $"Groups of {column} with fewer than {SliceSearch.MinRows} rows",
+            groups.Count - large.Count
+        );
         if (large.Count < groups.Count)
             section.AddNote(
                 $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so the worst-group and gap metrics ignore them."
@@ -88,8 +107,31 @@ internal static class GroupScores
                 scores.Max() - scores.Min(),
                 higherIsBetter: false
             );
+        if (large.Count > 1 && scored.Context.PositiveClass is not null)
+            AddFairnessGaps(column, large, section);
         if (groups.Count > 1)
             FindWeakGroup(scored, column, large, section);
+    }
+
+    private static void AddFairnessGaps(string column, List<Group> groups, SectionWriter section)
+    {
+        foreach (var (metric, criterion) in FairnessRates)
+        {
+            var rates = groups
+                .Select(group => group.Metrics.GetValueOrDefault(metric, double.NaN))
+                .Where(double.IsFinite)
+                .ToList();
+            var ignored =
+                rates.Count < groups.Count
+                    ? $", ignoring {groups.Count - rates.Count} of {groups.Count} groups where it is undefined"
+                    : "";
+            section.AddMetric(
+                $"{metric}_gap_by_{NameOf(column)}",
+                $"Largest {metric} gap by {column}: {criterion}{ignored}",
+                rates.Count > 1 ? rates.Max() - rates.Min() : double.NaN,
+                higherIsBetter: false
+            );
+        }
     }
 
     private static Group Score(ScoredRows scored, string label, int[] rows)
