@@ -54,8 +54,10 @@ def test_a_report_on_training_rows_warns_and_passes_no_rule(deployed):
 
     holdout = f"{name}-holdout"
     client.import_dataset(holdout, test)
-    promotion = client.promote(seen, condition="any", when="performance.accuracy > 0", alias="next", dataset=holdout)
+    rule = "performance.accuracy > 0"
+    promotion = client.promote(seen, condition="any", when=rule, alias="next", dataset=holdout, split="all")
     assert promotion.promoted
+    assert f"on all rows of {holdout}@1" in promotion.reason
 
 
 def test_reading_a_report_needs_access_to_its_dataset(silo, deployed):

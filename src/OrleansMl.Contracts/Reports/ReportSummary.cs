@@ -64,4 +64,8 @@ public sealed record ReportSummary
     /// <summary>See <see cref="ModelReport.TrainingDataset"/>.</summary>
     [Id(12)]
     public DatasetVersionId? TrainingDataset { get; init; }
+
+    /// <summary>See <see cref="ModelReport.Split"/>.</summary>
+    [Id(13)]
+    public string? Split { get; init; }
 }

@@ -11,6 +11,9 @@ public sealed record ReportDocument : IUsesResources
     /// <summary>The task's kind.</summary>
     public const string Kind = "report";
 
+    /// <summary>The most columns to group by.</summary>
+    internal const int MaxGroups = 20;
+
     /// <summary>The model.</summary>
     [Key("The model: a version, an alias or latest.")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
@@ -49,7 +52,7 @@ public sealed record ReportDocument : IUsesResources
         Unset = "none"
     )]
     [Text("a column name", 256)]
-    [Count(0, 20)]
+    [Count(0, MaxGroups)]
     public IReadOnlyList<string> Groups { get; init; } = [];
 
     /// <summary>The attack strength.</summary>

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Reports.Performance;
 
 namespace OrleansMl.Core.Reports;
 
@@ -40,6 +41,45 @@ public static class ReportRequests
                 request,
                 "dataset",
                 new ScalarNode(1, 1, rows, Quoted: true)
+            );
+        return DocumentWriter.Write((MappingNode)request);
+    }
+
+    /// <summary>Returns a definition with the split and the groups that promotion rules need.</summary>
+    /// <param name="definition">The result of <see cref="Repeat"/>.</param>
+    /// <param name="split">The split; null keeps that of the definition.</param>
+    /// <param name="groups">The columns to group by, as the names of metrics spell them.</param>
+    /// <param name="columns">The columns of the evaluated dataset.</param>
+    internal static string Adapt(
+        string definition,
+        string? split,
+        IEnumerable<string> groups,
+        IReadOnlyList<string> columns
+    )
+    {
+        var limits = new DocumentLimits();
+        var request = DocumentReader.Read(definition, limits, new DocumentReading(limits))!;
+        var earlier = (((MappingNode)request).Find("groups") as SequenceNode)?.Items ?? [];
+
+        // A name that matches no column stays, so that the report's error suggests the nearest one.
+        List<DocumentNode> names =
+        [
+            .. groups
+                .Select(name =>
+                    columns.FirstOrDefault(column => GroupScores.NameOf(column) == name) ?? name
+                )
+                .Concat(earlier.OfType<ScalarNode>().Select(node => node.Text).Intersect(columns))
+                .Distinct()
+                .Take(ReportDocument.MaxGroups)
+                .Select(column => new ScalarNode(1, 1, column, Quoted: true)),
+        ];
+        if (names.Count > 0 || earlier.Count > 0)
+            request = DocumentWriter.Put(request, "groups", new SequenceNode(1, 1, names));
+        if (split is not null)
+            request = DocumentWriter.Put(
+                request,
+                "split",
+                new ScalarNode(1, 1, split, Quoted: true)
             );
         return DocumentWriter.Write((MappingNode)request);
     }

@@ -286,7 +286,8 @@ public sealed class PromoteWork(
             };
 
         List<string> problems = [];
-        var own = await reports.GetAsync(work, version, [.. needed[false]], dataset, problems, stop);
+        (DatasetVersionId, string)? rows = dataset is { } named ? (named, ask.Split) : null;
+        var own = await reports.GetAsync(work, version, [.. needed[false]], rows, problems, stop);
         if (holder is not null)
             holder = holder with
             {
@@ -294,7 +295,7 @@ public sealed class PromoteWork(
                     work,
                     champion!,
                     [.. needed[true]],
-                    dataset,
+                    rows,
                     problems,
                     stop
                 ),

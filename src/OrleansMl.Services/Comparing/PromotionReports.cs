@@ -18,14 +18,14 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
     /// <param name="promotion">The ID of the promotion's task.</param>
     /// <param name="version">The version.</param>
     /// <param name="metrics">The metrics that the rules name.</param>
-    /// <param name="dataset">The dataset that the promotion names, on which an imported version is judged; null if it names none.</param>
+    /// <param name="rows">The dataset that the promotion names, and its split; null if it names no dataset.</param>
     /// <param name="problems">Receives the reason if a report cannot be computed.</param>
     /// <param name="stop">Ends the wait.</param>
     internal async Task<IReadOnlyList<ReportSummary>> GetAsync(
         string promotion,
         ModelVersionSnapshot version,
         IReadOnlyList<ReportedMetric> metrics,
-        DatasetVersionId? dataset,
+        (DatasetVersionId Dataset, string Split)? rows,
         List<string> problems,
         CancellationToken stop
     )
@@ -34,58 +34,99 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
             return [];
 
         var grain = grains.GetGrain<IModelReportGrain>($"{version.Id}");
-        var rows = FindHoldOut(version, dataset);
         var all = await grain.ListAsync(stop);
-        var stored = Relevant(all);
-        foreach (var full in new[] { false, true })
+        if (rows is not { } named)
+            return await CompleteAsync(metrics, null, null);
+        if (version.Lineage is not { Config: not null, Dataset: { } trained })
+            return await CompleteAsync(metrics, named.Dataset, named.Split);
+
+        // Membership inference on a trained version is only possible with its own training dataset.
+        var byPrivacy = metrics.ToLookup(metric => metric.Section == ReportSections.Privacy);
+        var privacy = await CompleteAsync([.. byPrivacy[true]], trained, null);
+        var others = await CompleteAsync([.. byPrivacy[false]], named.Dataset, named.Split);
+        return
+        [
+            .. others.Select(report => KeepSections(report, privacy: false)),
+            .. privacy.Select(report => KeepSections(report, privacy: true)),
+        ];
+
+        async Task<List<ReportSummary>> CompleteAsync(
+            IReadOnlyList<ReportedMetric> needed,
+            DatasetVersionId? dataset,
+            string? split
+        )
         {
-            var usable = stored.Where(report => report.IsHeldOut != false).ToList();
-            if (metrics.All(metric => metric.FindIn(usable) is not null))
-                break;
-            if (
-                usable.Exists(report =>
-                    (report.IsFull || !full)
-                    && !metrics.Any(metric => report.FailedSections.Contains(metric.Section))
-                )
-            )
-                continue;
+            if (needed.Count == 0)
+                return [];
 
-            // A report on other rows still supplies the label column and the settings.
-            var latest = usable.FirstOrDefault();
-            if (rows is not null && all is [var newest, ..])
-                latest = (latest ?? newest) with { Dataset = rows };
-            var request = ReportRequests.Repeat(version.Id, latest, rows?.ToString(), full);
-            if (await ComputeAsync(promotion, request, stop) is { } problem)
+            var stored = all.Where(IsRelevant).ToList();
+            foreach (var full in new[] { false, true })
             {
-                problems.Add(
-                    $"The report on {version.Id} could not be computed: {problem.TrimEnd('.')}"
+                var usable = stored.FindAll(report => report.IsHeldOut != false);
+                if (!needed.Any(metric => metric.IsWorthComputing(usable, full)))
+                    continue;
+
+                // A report on other rows still supplies the label column and the settings.
+                var latest = usable.FirstOrDefault();
+                if (split is not null && all is [var newest, ..])
+                    latest = (latest ?? newest) with { Dataset = dataset };
+                var request = ReportRequests.Adapt(
+                    ReportRequests.Repeat(version.Id, latest, dataset?.ToString(), full),
+                    split,
+                    needed.Select(metric => metric.Group).OfType<string>(),
+                    await ListColumnsAsync(
+                        latest?.Dataset ?? dataset ?? version.Lineage.Dataset,
+                        stop
+                    )
                 );
-                break;
+                if (await ComputeAsync(promotion, request, stop) is { } problem)
+                {
+                    problems.Add(
+                        $"The report on {version.Id} could not be computed: {problem.TrimEnd('.')}"
+                    );
+                    break;
+                }
+
+                // A report without rows is kept, because it shows that the version cannot be evaluated.
+                stored =
+                [
+                    .. (await grain.ListAsync(stop)).Where(report =>
+                        IsRelevant(report) || (report.Dataset is null && report.IsFull == full)
+                    ),
+                    .. stored.Where(report => report.IsFull != full),
+                ];
+                if (stored is [{ IsHeldOut: false }, ..])
+                    break;
             }
+            return stored;
 
-            stored = Relevant(await grain.ListAsync(stop));
-            if (stored is [{ IsHeldOut: false }, ..])
-                break;
+            bool IsRelevant(ReportSummary report) =>
+                (dataset is null || report.Dataset == dataset)
+                && (split is null || report.Split == split);
         }
-        return stored;
-
-        List<ReportSummary> Relevant(IEnumerable<ReportSummary> reports) =>
-            [
-                .. reports.Where(report =>
-                    rows is null || report.Dataset is null || report.Dataset == rows
-                ),
-            ];
     }
 
-    /// <summary>Returns the promotion's dataset if the version has no test rows of its own and was not trained on that dataset.</summary>
-    private static DatasetVersionId? FindHoldOut(
-        ModelVersionSnapshot version,
-        DatasetVersionId? dataset
-    ) =>
-        version.Lineage is { Config: null } or { Dataset: null }
-        && dataset?.Name != version.Lineage.Dataset?.Name
-            ? dataset
-            : null;
+    private static ReportSummary KeepSections(ReportSummary report, bool privacy) =>
+        report with
+        {
+            Metrics = report
+                .Metrics.Where(section => section.Key == ReportSections.Privacy ? privacy : !privacy)
+                .ToDictionary(section => section.Key, section => section.Value),
+        };
+
+    private async Task<IReadOnlyList<string>> ListColumnsAsync(
+        DatasetVersionId? dataset,
+        CancellationToken stop
+    )
+    {
+        if (dataset is not { } id)
+            return [];
+
+        var manifest = await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .DescribeVersionAsync(id.Version, stop);
+        return manifest is null ? [] : [.. manifest.Schema.Select(column => column.Name)];
+    }
 
     private async Task<string?> ComputeAsync(
         string promotion,

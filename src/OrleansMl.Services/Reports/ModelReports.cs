@@ -71,6 +71,7 @@ public sealed class ModelReports(
             Artifact = (await store.Value.PutAsync(content, cancellationToken)).Id,
             Dataset = report.Dataset,
             TrainingDataset = report.TrainingDataset,
+            Split = report.Split,
             IsHeldOut = report.IsHeldOut,
             Metrics = report.Sections.ToDictionary(
                 section => section.Name,

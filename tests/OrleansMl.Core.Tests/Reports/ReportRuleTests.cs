@@ -56,6 +56,47 @@ public sealed class ReportRuleTests
     }
 
     [Fact]
+    public void A_group_rule_requests_its_column_and_the_promotions_split()
+    {
+        var metric = new ReportedMetric("performance", "recall_gap_by_age_band", OfChampion: false);
+
+        var request = ReportRequests.Adapt(
+            "{ model: m, split: test, groups: [sex, dropped] }",
+            "all",
+            [metric.Group!],
+            ["sex", "Age band"]
+        );
+
+        Assert.Contains("split: all", request);
+        Assert.Contains("groups: [\"Age band\", sex]", request);
+        Assert.True(metric.IsWorthComputing([Report(0.5)], full: false));
+        Assert.False(metric.IsWorthComputing([], full: true));
+    }
+
+    [Theory]
+    [InlineData("accuracy_gap_by_sex", true)]
+    [InlineData("recall_gap_by_sex", false)]
+    public void A_group_rule_says_that_small_groups_were_left_out(string metric, bool holds)
+    {
+        var report = Report(null) with
+        {
+            Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>
+            {
+                ["performance"] = new Dictionary<string, double>
+                {
+                    ["accuracy_gap_by_sex"] = 0.01,
+                    ["small_groups_by_sex"] = 1,
+                },
+            },
+        };
+
+        var verdict = Evaluate($"performance.{metric} <= 0.05", report);
+
+        Assert.Equal(holds, verdict.Holds);
+        Assert.Contains("1 group of 'sex' had fewer than 20 rows and was left out", verdict.Reason);
+    }
+
+    [Fact]
     public void The_reference_lists_every_key_of_a_report_task() =>
         RepositoryFiles.AssertKeys("report.md", typeof(ReportDocument));
 
