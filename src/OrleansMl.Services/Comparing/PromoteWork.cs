@@ -9,6 +9,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Rollout;
+using OrleansMl.Services.Trust;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparing;
@@ -21,6 +22,7 @@ public sealed class PromoteWork(
     VersionWarmUp warmUp,
     CanaryRollout rollout,
     PromotionReports reports,
+    RuleAudit audit,
     IClusterUpgrade upgrade,
     TimeProvider time
 ) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
@@ -105,18 +107,38 @@ public sealed class PromoteWork(
             );
         if (ask.Canary is { } canary && there is not null)
             return await rollout.RunAsync(work, found, canary, stop);
-        await model.MoveAliasAsync(
-            new AliasMove
-            {
-                CommandId = work.Id,
-                Alias = ask.Alias,
-                Version = found.Model.Version,
-                Expected = there ?? 0,
-                Reason = Short(found.Reason),
-                By = $"work/{work.Id}",
-            },
+
+        var entry = await audit.AskAsync(
+            "promotion",
+            "model.alias.move",
+            $"model/{found.Model.Name}",
+            $"{ask.Alias}: {(there is null ? "no version" : $"version {there}")} -> version {found.Model.Version} (task {work.Id}): {found.Reason}",
+            $"work/{work.Id}",
             stop
         );
+        try
+        {
+            await model.MoveAliasAsync(
+                new AliasMove
+                {
+                    CommandId = work.Id,
+                    Alias = ask.Alias,
+                    Version = found.Model.Version,
+                    Expected = there ?? 0,
+                    Reason = Short(found.Reason),
+                    By = $"work/{work.Id}",
+                },
+                stop
+            );
+        }
+        catch (Exception error)
+            when (error is ConflictException or NotFoundException or InvalidInputException)
+        {
+            await audit.RefusedAsync(entry, error.Message, CancellationToken.None);
+            throw;
+        }
+
+        await audit.DoneAsync(entry, CancellationToken.None);
         return found;
     }
 

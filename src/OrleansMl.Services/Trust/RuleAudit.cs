@@ -8,7 +8,7 @@ using OrleansMl.Core.Trust;
 namespace OrleansMl.Services.Trust;
 
 /// <summary>Records what the cluster changes by itself: as asked before it is made, as done after it. Both may be repeated: one record a change.</summary>
-internal sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
+public sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
 {
     /// <summary>Records a change that a rule is about to make.</summary>
     /// <param name="rule">The rule's name, for example <c>promotion</c>.</param>
@@ -42,12 +42,17 @@ internal sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
 
     /// <summary>Records that it was made.</summary>
     /// <exception cref="UnavailableException">It could not be written; the log keeps "asked".</exception>
-    public Task DoneAsync(AuditEntry asked, CancellationToken cancellationToken) =>
-        log.RecordAsync(asked with { Outcome = AuditOutcome.Done }, cancellationToken);
+    public Task DoneAsync(AuditEntry asked, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(asked);
+        return log.RecordAsync(asked with { Outcome = AuditOutcome.Done }, cancellationToken);
+    }
 
     /// <summary>Records that it was not made.</summary>
-    public Task RefusedAsync(AuditEntry asked, string why, CancellationToken cancellationToken) =>
-        log.RecordAsync(
+    public Task RefusedAsync(AuditEntry asked, string why, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(asked);
+        return log.RecordAsync(
             asked with
             {
                 Outcome = AuditOutcome.Refused,
@@ -55,4 +60,5 @@ internal sealed class RuleAudit(IAuditLog log, IOptions<SiloMetadata> metadata)
             },
             cancellationToken
         );
+    }
 }

@@ -69,6 +69,10 @@ public sealed class AutomaticReportTests : IAsyncLifetime
                 .GetProperty("champion")
                 .GetInt32()
         );
+        Assert.Contains(
+            "version 3 (task ",
+            (await OmlAsync("audit", "--actor", "rule promotion")).GetRawText()
+        );
 
         async Task<JsonElement> DecideAsync(string rule)
         {
