@@ -14,7 +14,10 @@ public record EvaluateDocument : IUsesResources
     public required string Model { get; init; }
 
     /// <summary>The other one.</summary>
-    [Key("The model version to compare with.", Unset = "the model's champion, if it has one")]
+    [Key(
+        "The model version to compare with.",
+        Unset = "the champion, or in a promotion the version that has its 'alias'; none if no version has that alias"
+    )]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Against { get; init; }
 
