@@ -107,6 +107,10 @@ internal static class ModelWatchCommands
                 q => string.Join(", ", q.Total.Metrics.Select(Metric))
             )
         );
+        if (watch.Quality.Any(q => q.Total.Metrics.Any(m => m.Measure is WatchMeasure.Brier)))
+            session.Line(
+                "note: Brier is summed over classes (0 to 2), so for two classes it is twice a report's brier. CalibrationError uses the predicted class's probability; for two classes, a report's ece uses the positive class's."
+            );
         foreach (
             var quality in watch.Quality.Where(q =>
                 q is { Version: not null, Total.UnmatchedLabels: > 0 }

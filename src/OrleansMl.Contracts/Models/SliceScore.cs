@@ -15,7 +15,7 @@ public sealed record SliceScore
     /// <summary>The number of rows.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>The model's metrics.</summary>
+    /// <summary>The model's metrics. <c>brier</c> is summed over classes (0 to 2), so for two classes it is twice a model report's. <c>calibrationError</c> uses the predicted class's probability.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 

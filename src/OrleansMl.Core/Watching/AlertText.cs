@@ -34,6 +34,8 @@ public static class AlertText
             WatchMeasure.JensenShannon => "Jensen-Shannon distance",
             WatchMeasure.LInfinity => "L∞ distance",
             WatchMeasure.MissingDifference => "increase in missing values",
+            WatchMeasure.Brier => "Brier score (summed over classes)",
+            WatchMeasure.CalibrationError => "top-label calibration error",
             _ => JsonNamingPolicy.KebabCaseLower.ConvertName(measure.ToString()).Replace('-', ' '),
         };
 

@@ -17,7 +17,11 @@ class Evaluation(Task):
 
     @property
     def metrics(self) -> pd.DataFrame:
-        """A row per metric on all rows. The columns are the version, the version it is compared with, and baseline."""
+        """A row per metric on all rows. The columns are the version, the version it is compared with, and baseline.
+
+        `brier` is summed over classes (0 to 2), so for two classes it is twice a model report's. `calibration_error`
+        uses the predicted class's probability; for two classes, a report's `ece` uses the positive class's.
+        """
         slices = [score for score in self._comparison.get("slices", []) if score["slice"] == "all"]
         names = {"metrics": self._comparison.get("model"), "against": self._comparison.get("against")}
 

@@ -26,10 +26,10 @@ public enum WatchMeasure
     /// <summary>The mean negative log-probability of the true class, in nats. Computed from outcomes.</summary>
     LogLoss = 6,
 
-    /// <summary>The Brier score: the mean squared error of the predicted probabilities, summed over classes, 0 to 2. Computed from outcomes.</summary>
+    /// <summary>The Brier score: the mean squared error of the predicted probabilities, summed over classes, 0 to 2. For two classes, it is twice a model report's <c>brier</c>. Computed from outcomes.</summary>
     Brier = 7,
 
-    /// <summary>The expected calibration error: the mean gap between confidence and accuracy over ten confidence bins, 0 to 1. Computed from outcomes.</summary>
+    /// <summary>The expected calibration error: the mean gap between confidence and accuracy over ten confidence bins, 0 to 1. For two classes, a model report's <c>ece</c> uses the positive class's probability instead. Computed from outcomes.</summary>
     CalibrationError = 8,
 
     /// <summary>The mean absolute error of the predictions. Computed from outcomes.</summary>
