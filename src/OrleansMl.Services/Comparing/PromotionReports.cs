@@ -7,6 +7,7 @@ using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparing;
