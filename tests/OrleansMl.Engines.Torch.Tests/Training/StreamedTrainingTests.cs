@@ -68,13 +68,14 @@ public sealed class StreamedTrainingTests : IDisposable
     {
         var data = Sorted(new MemoryDataset(900, 100, 100))
             .Text("note", row => $"word{row % 11} term{row % 17} class{Math.Min(row / 300, 2)}");
-        const string Config = """
-            model: sorted
-            dataset: memory
-            input_features: [{ name: x, type: number }, { name: note, type: text }, { name: shop, type: category }]
-            output_features: [{ name: label, type: category }]
+        const string Config =
+            """
+                model: sorted
+                dataset: memory
+                input_features: [{ name: x, type: number }, { name: note, type: text }, { name: shop, type: category }]
+                output_features: [{ name: label, type: category }]
 
-            """ + Linear;
+                """ + Linear;
 
         var (streamed, held) = (TrainWith(limit: 200_000), TrainWith(limit: null));
 
