@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>The request conflicts with the current state, for example a version in use, an outdated expected value or a duplicate name.</summary>
+/// <summary>
+/// The request conflicts with the resource's current state. For example, a version is still in use, a name is taken, or a value differs
+/// from the one that the caller expected.
+/// </summary>
 [GenerateSerializer]
 [Alias("oml.ConflictException")]
 public sealed class ConflictException : Exception

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts;
 
 /// <summary>
-/// The JSON format of the contracts: camelCase, enums and ids as strings, nulls omitted. The gateway, the client and grain storage all use
-/// this format.
+/// The JSON format of the contract types, which the gateway, the client and grain storage all use. Property names are camelCase, enums and
+/// ids are written as strings, and null values are omitted.
 /// </summary>
 public static class ContractsJson
 {

@@ -18,7 +18,7 @@ public sealed class InvalidInputException : Exception
     public InvalidInputException(string message, Exception innerException)
         : base(message, innerException) { }
 
-    /// <summary>A document's errors with their locations; null for other errors.</summary>
+    /// <summary>The errors in an invalid YAML or JSON document, with their locations. Null if the exception is not about a document.</summary>
     [Id(0)]
     public IReadOnlyList<ApiErrorDetail>? Details { get; init; }
 }

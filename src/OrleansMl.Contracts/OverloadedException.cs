@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>A bounded queue is full; retry later.</summary>
+/// <summary>The request was rejected because a queue is full. Retry the request later.</summary>
 [GenerateSerializer]
 [Alias("oml.OverloadedException")]
 public sealed class OverloadedException : Exception
@@ -16,7 +16,7 @@ public sealed class OverloadedException : Exception
     public OverloadedException(string message, Exception innerException)
         : base(message, innerException) { }
 
-    /// <summary>The estimated delay after which a retry may succeed; null uses the gateway's default.</summary>
+    /// <summary>The estimated delay after which a retry may succeed. If the delay is null, the gateway reports its default delay to the caller.</summary>
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts;
 
-/// <summary>Serializes an id as a string, in values and dictionary keys, and deserializes it with the id's parser.</summary>
+/// <summary>Converts ids to and from JSON strings, whether the id is a value or a dictionary key. Strings are read with the id type's own parser.</summary>
 public sealed class ParsableJsonConverter<T> : JsonConverter<T>
     where T : IParsable<T>
 {

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace OrleansMl.Contracts;
 
 /// <summary>
-/// The rule for names of datasets, models and runs: 1 to 100 characters, lower-case letters, digits, <c>.</c>, <c>_</c>
-/// and <c>-</c>, beginning with a letter or digit. Names need no escaping in URLs, file names and grain keys.
+/// Validates the names of datasets, models and runs. A name has 1 to 100 characters, which may be lower-case letters, digits, <c>.</c>,
+/// <c>_</c> and <c>-</c>. A name must begin with a letter or digit. Valid names need no escaping in URLs, file names and grain keys.
 /// </summary>
 public static class ResourceName
 {
@@ -28,8 +28,11 @@ public static class ResourceName
         return true;
     }
 
-    /// <summary>Returns the name if it is valid; otherwise throws an exception that states the resource type, the rule and the actual value.</summary>
-    /// <exception cref="FormatException">The name violates the rule.</exception>
+    /// <summary>
+    /// Returns the name if it is valid. For an invalid name, the method throws an exception that states the resource type, the naming rule
+    /// and the rejected name.
+    /// </summary>
+    /// <exception cref="FormatException">The string is not a valid resource name.</exception>
     public static string Check(string? name, string what) =>
         IsValid(name)
             ? name

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>An outdated attempt tried to write while a newer attempt owns the run.</summary>
+/// <summary>An earlier attempt of a run tried to write data after a newer attempt had taken over the run.</summary>
 [GenerateSerializer]
 [Alias("oml.StaleAttemptException")]
 public sealed class StaleAttemptException : Exception

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts;
 
-/// <summary>The resource exists but is temporarily unavailable: it is still loading, its silo is leaving or its storage is offline.</summary>
+/// <summary>
+/// The resource exists but is temporarily unavailable. For example, the resource is still loading, its silo is leaving the cluster, or its
+/// storage is offline.
+/// </summary>
 [GenerateSerializer]
 [Alias("oml.UnavailableException")]
 public sealed class UnavailableException : Exception
@@ -16,7 +19,7 @@ public sealed class UnavailableException : Exception
     public UnavailableException(string message, Exception innerException)
         : base(message, innerException) { }
 
-    /// <summary>The estimated delay after which a retry may succeed; null uses the gateway's default.</summary>
+    /// <summary>The estimated delay after which a retry may succeed. If the delay is null, the gateway reports its default delay to the caller.</summary>
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 

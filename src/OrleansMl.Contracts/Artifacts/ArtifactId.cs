@@ -15,7 +15,7 @@ public readonly record struct ArtifactId : IParsable<ArtifactId>
 
     private ArtifactId(string hex) => Hex = hex;
 
-    /// <summary>The 64 lower-case hexadecimal digits.</summary>
+    /// <summary>The content's SHA-256 hash, as 64 lower-case hexadecimal digits.</summary>
     [Id(0)]
     public string Hex { get; }
 
@@ -32,8 +32,8 @@ public readonly record struct ArtifactId : IParsable<ArtifactId>
     /// <summary>Computes the id of the given content.</summary>
     public static ArtifactId Of(ReadOnlySpan<byte> content) => FromDigest(SHA256.HashData(content));
 
-    /// <summary>Parses 64 lower-case hexadecimal digits.</summary>
-    /// <exception cref="FormatException">The string has another format.</exception>
+    /// <summary>Parses an artifact ID from 64 lower-case hexadecimal digits.</summary>
+    /// <exception cref="FormatException">The string is not 64 lower-case hexadecimal digits.</exception>
     public static ArtifactId Parse(string s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out var id)
             ? id
@@ -41,7 +41,7 @@ public readonly record struct ArtifactId : IParsable<ArtifactId>
                 $"'{s}' is not an artifact id: expected 64 lower-case hexadecimal digits."
             );
 
-    /// <summary>Parses 64 lower-case hexadecimal digits; returns false if the string has another format.</summary>
+    /// <summary>Parses an artifact ID from 64 lower-case hexadecimal digits. Returns false if the string is not a valid ID.</summary>
     public static bool TryParse(
         [NotNullWhen(true)] string? s,
         IFormatProvider? provider,

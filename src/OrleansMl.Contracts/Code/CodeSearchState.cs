@@ -5,13 +5,13 @@ namespace OrleansMl.Contracts.Code;
 /// <summary>The progress and result of a hyperparameter search over a script's or notebook's parameters.</summary>
 public sealed record CodeSearchState
 {
-    /// <summary>The task kind of such a search.</summary>
+    /// <summary>The kind name of the background task that runs a hyperparameter search over a script or notebook.</summary>
     public const string Kind = "code-search";
 
     /// <summary>The metric to optimize.</summary>
     public required string Metric { get; init; }
 
-    /// <summary>Whether higher values are better.</summary>
+    /// <summary>Whether higher values of the search's metric are better.</summary>
     public required bool Maximize { get; init; }
 
     /// <summary>The trials, ordered by number.</summary>
@@ -20,7 +20,7 @@ public sealed record CodeSearchState
     /// <summary>The best completed trial so far.</summary>
     public CodeTrial? Best { get; init; }
 
-    /// <summary>All parameters of the best trial, including the fixed ones.</summary>
+    /// <summary>All parameters of the best trial, including the parameters that the search did not vary.</summary>
     public JsonObject? Parameters { get; init; }
 
     /// <summary>The seconds spent on the search.</summary>

@@ -15,6 +15,6 @@ public enum CodeTrialPhase
     /// <summary>The trial's code failed, or did not report a finite value of the metric.</summary>
     Failed,
 
-    /// <summary>The search's time budget ended before the trial did.</summary>
+    /// <summary>The search used up its time budget before the trial finished.</summary>
     Unfinished,
 }

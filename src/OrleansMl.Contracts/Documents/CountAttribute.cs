@@ -15,6 +15,6 @@ public sealed class CountAttribute(int least, int most) : Attribute
     /// <summary>A description of a map's keys, such as <c>label names</c>.</summary>
     public string Keys { get; init; } = "names";
 
-    /// <summary>The maximum number of entries of each list in a map of lists.</summary>
+    /// <summary>For a map whose values are lists, the maximum number of entries in each list.</summary>
     public int MostEach { get; init; }
 }

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Documents;
 
-/// <summary>The allowed range of a numeric property, or of each entry of a list; durations are in seconds. Used to validate documents, serving policies and options.</summary>
+/// <summary>
+/// Declares the allowed range of a numeric property, or of each entry of a list. The bounds of a duration are in seconds. The range is used
+/// to validate documents, serving policies and options.
+/// </summary>
 /// <param name="least">The lower bound.</param>
 /// <param name="most">The upper bound.</param>
 [AttributeUsage(AttributeTargets.Property)]

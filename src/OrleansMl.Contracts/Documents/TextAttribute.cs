@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Documents;
 
 /// <summary>Constrains a string property, or each entry of a list of strings.</summary>
-/// <param name="expected">A phrase that follows "expected" in messages, such as <c>a column's name</c>.</param>
-/// <param name="maxLength">The maximum length in characters; the minimum is 1.</param>
-/// <param name="pattern">A regular expression that the string must match, in syntax that JSON Schema also supports; null allows any string.</param>
+/// <param name="expected">A description of the valid values, such as <c>a column's name</c>. Error messages show this description after the word "expected".</param>
+/// <param name="maxLength">The string's maximum length in characters. The minimum length is always 1.</param>
+/// <param name="pattern">A regular expression that the string must match, or null to allow any string. Use only syntax that JSON Schema also supports.</param>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class TextAttribute(string expected, int maxLength, string? pattern = null)
     : Attribute

@@ -1,9 +1,12 @@
 namespace OrleansMl.Contracts.Experiments;
 
-/// <summary>A run that an MLflow client logged, or one of the cluster's own training runs, searches and trials.</summary>
+/// <summary>
+/// A run in an experiment. The run was either logged by an MLflow client, or is one of the cluster's own training runs, hyperparameter
+/// searches or trials.
+/// </summary>
 public sealed record ExperimentRun
 {
-    /// <summary>The ID by which MLflow's clients know the run.</summary>
+    /// <summary>The ID that MLflow clients use for the run.</summary>
     public required string Id { get; init; }
 
     /// <summary>The display name.</summary>
@@ -12,13 +15,13 @@ public sealed record ExperimentRun
     /// <summary>The full name of the run's experiment.</summary>
     public required string Experiment { get; init; }
 
-    /// <summary><c>scheduled</c>, <c>running</c>, <c>finished</c>, <c>failed</c> or <c>killed</c>.</summary>
+    /// <summary>The run's status: <c>scheduled</c>, <c>running</c>, <c>finished</c>, <c>failed</c> or <c>killed</c>.</summary>
     public required string Status { get; init; }
 
     /// <summary>When the run started; null if its client sent no valid time.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>When the run ended; null if it has not.</summary>
+    /// <summary>When the run ended; null if the run has not ended yet.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
     /// <summary>The parameters.</summary>

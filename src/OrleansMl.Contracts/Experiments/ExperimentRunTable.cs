@@ -1,15 +1,21 @@
 namespace OrleansMl.Contracts.Experiments;
 
-/// <summary>Runs side by side.</summary>
+/// <summary>A table that compares the parameters and metrics of several experiment runs.</summary>
 public sealed record ExperimentRunTable
 {
     /// <summary>The runs.</summary>
     public required IReadOnlyList<ExperimentRun> Runs { get; init; }
 
-    /// <summary>The parameters whose values differ between these runs, or that only some of them have. Parameters that the query sorts or filters by are listed first.</summary>
+    /// <summary>
+    /// The names of the parameters that differ between the table's runs, including parameters that some runs lack. Parameters that the
+    /// query sorts or filters by are listed first.
+    /// </summary>
     public required IReadOnlyList<string> DifferingParams { get; init; }
 
-    /// <summary>The names of all metrics of these runs. Metrics that the query sorts or filters by are listed first, followed by metrics on held-out data.</summary>
+    /// <summary>
+    /// The names of all metrics that the table's runs have logged. Metrics that the query sorts or filters by are listed first, followed by
+    /// metrics on held-out data.
+    /// </summary>
     public required IReadOnlyList<string> Metrics { get; init; }
 
     /// <summary>Remarks about the result, such as a sort key that no run has.</summary>

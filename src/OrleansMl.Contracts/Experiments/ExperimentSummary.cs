@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Experiments;
 
-/// <summary>A named group of runs.</summary>
+/// <summary>A summary of an experiment, which is a named group of runs.</summary>
 public sealed record ExperimentSummary
 {
-    /// <summary>The ID by which MLflow's clients know the experiment.</summary>
+    /// <summary>The ID that MLflow clients use for the experiment.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The full name, with the project's prefix.</summary>
+    /// <summary>The experiment's full name, including the prefix that names its project.</summary>
     public required string Name { get; init; }
 
     /// <summary>When the experiment was created.</summary>

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>A feature of a view.</summary>
+/// <summary>The name, type and description of one feature in a feature view.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureDescription")]
 public sealed record FeatureDescription
@@ -15,7 +15,7 @@ public sealed record FeatureDescription
     [Id(1)]
     public required ColumnKind Kind { get; init; }
 
-    /// <summary>A human-readable description of how the feature is computed; empty if it is a source column.</summary>
+    /// <summary>A human-readable description of how the feature is computed; empty if the feature is a column taken directly from the source.</summary>
     [Id(2)]
     public string Text { get; init; } = "";
 }

@@ -2,20 +2,23 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>The feature values of some entities.</summary>
+/// <summary>The feature values that the feature store returned for the requested entities.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureResponse")]
 public sealed record FeatureResponse
 {
-    /// <summary>The feature store snapshot from which all values were read.</summary>
+    /// <summary>The number of the feature store snapshot from which all values in this response were read.</summary>
     [Id(0)]
     public required long Snapshot { get; init; }
 
-    /// <summary>The features, in request order.</summary>
+    /// <summary>Descriptions of the returned features, in the order in which they were requested.</summary>
     [Id(1)]
     public required IReadOnlyList<FeatureDescription> Features { get; init; }
 
-    /// <summary>The values, one row per requested entity: numbers in their shortest form, dates as <c>2025-03-31</c>, missing values as null.</summary>
+    /// <summary>
+    /// The feature values as strings, with one row per requested entity. Numbers are written in their shortest form, and dates are written
+    /// like <c>2025-03-31</c>. Missing values are null.
+    /// </summary>
     [Id(2)]
     public required IReadOnlyList<IReadOnlyList<string?>> Rows { get; init; }
 }

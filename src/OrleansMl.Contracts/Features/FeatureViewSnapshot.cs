@@ -13,11 +13,11 @@ public sealed record FeatureViewSnapshot
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>All existing versions, oldest first.</summary>
+    /// <summary>The numbers of all existing versions of the feature view, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<int> Versions { get; init; } = [];
 
-    /// <summary>The document, YAML or JSON, as it was saved.</summary>
+    /// <summary>The feature view's definition in YAML or JSON, as it was saved.</summary>
     [Id(3)]
     public required string Document { get; init; }
 
@@ -29,7 +29,10 @@ public sealed record FeatureViewSnapshot
     [Id(5)]
     public string Owner { get; init; } = "";
 
-    /// <summary>The source of the values: <c>dataset carriers</c>, <c>topic clicks</c>, <c>view …</c>, <c>model …</c>.</summary>
+    /// <summary>
+    /// The dataset, topic, feature view or model from which the view gets its values. The string gives the source's kind and name, such as
+    /// <c>dataset carriers</c>, <c>topic clicks</c>, <c>view …</c> or <c>model …</c>.
+    /// </summary>
     [Id(6)]
     public string Source { get; init; } = "";
 
@@ -49,11 +52,17 @@ public sealed record FeatureViewSnapshot
     [Id(10)]
     public string SavedBy { get; init; } = "";
 
-    /// <summary>The version of the source view or model, resolved when this version was saved; null if the source is a table.</summary>
+    /// <summary>
+    /// The version of the feature view or model from which this view is derived; null if the source is a table. The source version is
+    /// determined when this view is saved.
+    /// </summary>
     [Id(12)]
     public string? Of { get; init; }
 
-    /// <summary>The data from which requests are served; null if the view is not published yet or is computed on demand.</summary>
+    /// <summary>
+    /// The published data from which the view's features are served. Null if the view is not published yet, or if its features are computed
+    /// on demand.
+    /// </summary>
     [Id(11)]
     public PublishedFeatures? Published { get; init; }
 }

@@ -15,7 +15,7 @@ public sealed record FeatureViewSummary
     /// <summary>The view's owner.</summary>
     public string Owner { get; init; } = "";
 
-    /// <summary>The source of the values.</summary>
+    /// <summary>The dataset, topic, feature view or model from which the view gets its values.</summary>
     public string Source { get; init; } = "";
 
     /// <summary>The entity key columns.</summary>

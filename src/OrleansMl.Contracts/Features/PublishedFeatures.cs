@@ -9,7 +9,10 @@ public sealed record PublishedFeatures
     [Id(0)]
     public required long Snapshot { get; init; }
 
-    /// <summary>The dataset version, <c>name@version</c>. A view that reads a topic also serves the events that arrived after this dataset version.</summary>
+    /// <summary>
+    /// The dataset version from which the features were computed, as <c>name@version</c>. If the feature view reads an event topic, the
+    /// view also serves the events that arrived after this dataset version.
+    /// </summary>
     [Id(1)]
     public string Dataset { get; init; } = "";
 
@@ -25,23 +28,29 @@ public sealed record PublishedFeatures
     [Id(4)]
     public long Rows { get; init; }
 
-    /// <summary>Bytes on disk.</summary>
+    /// <summary>The size of the published data on disk, in bytes.</summary>
     [Id(5)]
     public long Bytes { get; init; }
 
-    /// <summary>The timestamp of the latest row; null if there is none.</summary>
+    /// <summary>The timestamp of the newest source row; null if no row has a timestamp.</summary>
     [Id(6)]
     public DateTimeOffset? Newest { get; init; }
 
-    /// <summary>The time at which the view became stale, because no new data arrived within <c>stale_after</c>. Null if the view is fresh or does not set <c>stale_after</c>.</summary>
+    /// <summary>
+    /// The time at which the feature view became stale, because no new data arrived within its <c>stale_after</c> period. Null if the view
+    /// is fresh or does not set <c>stale_after</c>.
+    /// </summary>
     [Id(7)]
     public DateTimeOffset? StaleSince { get; init; }
 
-    /// <summary>The error that prevented the latest data from being published; null if it was published.</summary>
+    /// <summary>The error that prevented the latest data from being published; null if publishing succeeded.</summary>
     [Id(8)]
     public string? Error { get; init; }
 
-    /// <summary>Notes on rows and values of <see cref="Dataset"/> that were skipped, unreadable, corrected or duplicated; null if there are none.</summary>
+    /// <summary>
+    /// Notes on rows and values of <see cref="Dataset"/> that were skipped, unreadable, corrected or duplicated. Null if there is nothing
+    /// to report.
+    /// </summary>
     [Id(9)]
     public IReadOnlyList<FeatureViewNote>? Notes { get; init; }
 }

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>The progress of a backfill.</summary>
+/// <summary>The progress of a backfill, which runs a flow for past dataset versions or scheduled times.</summary>
 public sealed record BackfillState
 {
-    /// <summary>Runs that succeeded.</summary>
+    /// <summary>The backfill's flow runs that succeeded.</summary>
     public IReadOnlyList<string> Succeeded { get; init; } = [];
 
-    /// <summary>Runs that failed, with the reason.</summary>
+    /// <summary>The backfill's flow runs that failed, each with the reason for its failure.</summary>
     public IReadOnlyDictionary<string, string> Failed { get; init; } =
         new Dictionary<string, string>();
 }

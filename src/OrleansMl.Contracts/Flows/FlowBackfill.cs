@@ -5,23 +5,26 @@ namespace OrleansMl.Contracts.Flows;
 [Alias("oml.FlowBackfill")]
 public sealed record FlowBackfill
 {
-    /// <summary>The dataset whose versions trigger the runs; null uses schedule times.</summary>
+    /// <summary>The dataset for whose past versions the flow is run. If null, the flow is run for past scheduled times instead.</summary>
     [Id(0)]
     public string? Dataset { get; init; }
 
-    /// <summary>The first version.</summary>
+    /// <summary>The first dataset version for which the flow is run.</summary>
     [Id(1)]
     public int FirstVersion { get; init; } = 1;
 
-    /// <summary>The last version; null: the newest.</summary>
+    /// <summary>The last dataset version for which the flow is run. If null, the backfill ends at the newest version.</summary>
     [Id(2)]
     public int? LastVersion { get; init; }
 
-    /// <summary>The start of the time range.</summary>
+    /// <summary>The start of the time range whose scheduled runs are backfilled.</summary>
     [Id(3)]
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>The end of the time range. If it is null or in the future, the range ends at the current time.</summary>
+    /// <summary>
+    /// The end of the time range whose scheduled runs are backfilled. If the end is null or in the future, the range ends at the current
+    /// time.
+    /// </summary>
     [Id(4)]
     public DateTimeOffset? Until { get; init; }
 

@@ -19,13 +19,16 @@ public sealed record FlowRunRequest
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyDictionary<string, string>? Values { get; init; }
 
-    /// <summary>The triggering event, with its <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
+    /// <summary>The event to use as the run's trigger, as a JSON object with the fields <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
     public JsonElement? Event { get; init; }
 
-    /// <summary>The step to rerun, together with the steps that depend on it. The other steps reuse the earlier run's results.</summary>
+    /// <summary>
+    /// The name of the step to rerun, together with the steps that depend on it. All remaining steps reuse their results from an earlier
+    /// run.
+    /// </summary>
     public string? From { get; init; }
 
-    /// <summary>The earlier run; null for the latest.</summary>
+    /// <summary>The ID of the earlier run whose results are reused when only some steps are rerun. If null, the flow's latest run is used.</summary>
     [JsonIgnore]
     public string? SourceRunId
     {
@@ -33,7 +36,7 @@ public sealed record FlowRunRequest
         init => Of = value;
     }
 
-    /// <summary>The earlier run; null for the latest.</summary>
+    /// <summary>The ID of the earlier run whose results are reused when only some steps are rerun. If null, the flow's latest run is used.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Of { get; init; }
 }

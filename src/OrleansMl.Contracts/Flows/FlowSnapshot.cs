@@ -23,7 +23,7 @@ public sealed record FlowSnapshot
     [Id(3)]
     public bool IsPaused { get; init; }
 
-    /// <summary>The caller who set the flow.</summary>
+    /// <summary>The caller who saved the flow's definition.</summary>
     [Id(4)]
     public string SetBy { get; init; } = "";
 
@@ -31,15 +31,15 @@ public sealed record FlowSnapshot
     [Id(5)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The next scheduled run times, including jitter; empty while the flow is paused.</summary>
+    /// <summary>The flow's next scheduled run times, including any random delay (jitter). The list is empty while the flow is paused.</summary>
     [Id(6)]
     public IReadOnlyList<DateTimeOffset> Next { get; init; } = [];
 
-    /// <summary>The triggers other than the schedule, one sentence per entry.</summary>
+    /// <summary>Descriptions of what triggers the flow apart from its schedule, such as new data or an alert. Each entry describes one trigger.</summary>
     [Id(7)]
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
-    /// <summary>The task id of the latest run.</summary>
+    /// <summary>The ID of the background task that executes the flow's latest run.</summary>
     [Id(8)]
     public string? Run { get; init; }
 
@@ -47,11 +47,14 @@ public sealed record FlowSnapshot
     [Id(9)]
     public ScheduleFiring? Pending { get; init; }
 
-    /// <summary>The outcomes of triggers, newest first. In each entry, <see cref="ScheduleFiring.Job"/> is the ID of the flow run.</summary>
+    /// <summary>
+    /// The outcome of each time that the flow was triggered, newest first. In each entry, <see cref="ScheduleFiring.Job"/> is the ID of the
+    /// flow run.
+    /// </summary>
     [Id(10)]
     public IReadOnlyList<ScheduleFiring> Firings { get; init; } = [];
 
-    /// <summary>The newest run that succeeded.</summary>
+    /// <summary>The ID of the flow's latest successful run.</summary>
     [Id(11)]
     public string? Succeeded { get; init; }
 }

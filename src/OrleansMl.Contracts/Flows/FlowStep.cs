@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Flows;
 /// <summary>A step of a flow's run.</summary>
 public sealed record FlowStep
 {
-    /// <summary>The step's name. A step that runs for each item of a list has the item's index appended: <c>score[2]</c>.</summary>
+    /// <summary>The step's name. If a step runs once for each item of a list, the item's index is appended to the name, as in <c>score[2]</c>.</summary>
     public required string Name { get; init; }
 
     /// <summary>The step's phase.</summary>
@@ -25,7 +25,7 @@ public sealed record FlowStep
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? By { get; init; }
 
-    /// <summary>Whether the result was reused from an identical earlier execution.</summary>
+    /// <summary>Whether the step reused the result of an identical earlier execution instead of running again.</summary>
     [JsonIgnore]
     public bool IsCached
     {
@@ -33,14 +33,14 @@ public sealed record FlowStep
         init => WasThere = value;
     }
 
-    /// <summary>Whether the result was reused from an identical earlier execution.</summary>
+    /// <summary>Whether the step reused the result of an identical earlier execution instead of running again.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool WasThere { get; init; }
 
     /// <summary>The step's result, which later steps can reference.</summary>
     public JsonElement? Result { get; init; }
 
-    /// <summary>The reason why the step failed, was rejected or was skipped, or another note about it.</summary>
+    /// <summary>The reason why the step failed, was rejected or was skipped. For other outcomes, this property may contain a note about the step.</summary>
     public string? Reason { get; init; }
 
     /// <summary>The number of failed attempts.</summary>

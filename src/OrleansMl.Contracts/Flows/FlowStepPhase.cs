@@ -1,9 +1,12 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>The phase of a flow step. <see cref="Succeeded"/> and later values are terminal.</summary>
+/// <summary>
+/// The phase of a flow step. A step has ended once its phase is <see cref="Succeeded"/>, <see cref="Skipped"/>, <see cref="Refused"/> or
+/// <see cref="Failed"/>.
+/// </summary>
 public enum FlowStepPhase
 {
-    /// <summary>Waiting for other steps or for its turn to run.</summary>
+    /// <summary>The step is waiting for other steps to finish, or for its turn to run.</summary>
     Waiting = 0,
 
     /// <summary>The step is running.</summary>
@@ -12,10 +15,13 @@ public enum FlowStepPhase
     /// <summary>The step succeeded.</summary>
     Succeeded = 2,
 
-    /// <summary>The step did not run: its condition was false, or a dependency did not have the required outcome.</summary>
+    /// <summary>The step did not run, because its condition was false or a step that it depends on did not have the required outcome.</summary>
     Skipped = 3,
 
-    /// <summary>The step found a reason to stop dependent steps, such as invalid rows.</summary>
+    /// <summary>
+    /// The step ran but had a negative result, such as rows that failed validation. The negative result stops the steps that depend on this
+    /// step.
+    /// </summary>
     Refused = 4,
 
     /// <summary>The step failed.</summary>

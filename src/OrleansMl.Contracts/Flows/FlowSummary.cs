@@ -14,16 +14,16 @@ public sealed record FlowSummary
     /// <summary>The next scheduled run time; null if the flow does not run on a schedule.</summary>
     public DateTimeOffset? Next { get; init; }
 
-    /// <summary>The triggers other than the schedule.</summary>
+    /// <summary>Descriptions of what triggers the flow apart from its schedule, such as new data or an alert. Each entry describes one trigger.</summary>
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
-    /// <summary>The outcome of the latest trigger.</summary>
+    /// <summary>The outcome of the most recent time that the flow was triggered.</summary>
     public ScheduleFiring? LastFiring { get; init; }
 
     /// <summary>When the flow was created.</summary>
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The cron expression of the flow's schedule; null if it has none.</summary>
+    /// <summary>The cron expression of the flow's schedule; null if the flow has no schedule.</summary>
     public string? Cron { get; init; }
 
     /// <summary>The time zone of <see cref="Cron"/>; null if the flow has no schedule.</summary>

@@ -4,19 +4,22 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>A flow, keyed by name. It runs its steps once per trigger: a schedule time, new data, an alert or another flow's run.</summary>
+/// <summary>
+/// A flow, which is a workflow that runs its steps once each time it is triggered. A trigger is a scheduled time, new data, an alert or
+/// another flow's run. The grain's key is the flow's name.
+/// </summary>
 [Alias("oml.IFlowGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Flow)]
 public interface IFlowGrain : IGrainWithStringKey
 {
-    /// <summary>Creates or replaces the flow; the change is durable when this returns. Setting the same document again has no effect.</summary>
+    /// <summary>Creates or replaces the flow, and returns once the change is durable. Saving an unchanged definition has no effect.</summary>
     /// <param name="document">The flow's definition, as YAML.</param>
     /// <param name="by">The caller's name.</param>
-    /// <param name="expected">If given, the flow is saved only if its current revision equals this value. Pass 0 to require that the flow does not exist yet.</param>
+    /// <param name="expected">If a revision is given, the flow is saved only if that is its current revision. Pass 0 to require that the flow does not exist yet.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidInputException">The document is invalid; the details give each error's location.</exception>
-    /// <exception cref="ConflictException">The flow has a different revision.</exception>
+    /// <exception cref="InvalidInputException">The flow's definition is invalid. The exception's details give the location of each error.</exception>
+    /// <exception cref="ConflictException">The flow's current revision differs from the revision that the caller expected.</exception>
     /// <exception cref="OverloadedException">There are too many flows.</exception>
     [Alias("Set")]
     Task<FlowSnapshot> SetAsync(
@@ -31,14 +34,17 @@ public interface IFlowGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<FlowSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Pauses or resumes the flow. Schedule times missed during the pause are skipped; other triggers are processed on resume.</summary>
+    /// <summary>
+    /// Pauses or resumes the flow. Scheduled runs that fall within the pause are skipped. Triggers such as new data or alerts are processed
+    /// when the flow resumes.
+    /// </summary>
     /// <exception cref="NotFoundException">No such flow.</exception>
     [Alias("Pause")]
     Task<FlowSnapshot> PauseAsync(bool paused, CancellationToken cancellationToken);
 
-    /// <summary>Runs the flow now, even if it is paused. The overlap policy applies.</summary>
-    /// <param name="commandId">An idempotency key: repeating it returns the same run while that run is in the history.</param>
-    /// <param name="ask">A <see cref="FlowRunRequest"/> as JSON; null runs the entire flow with its default parameters.</param>
+    /// <summary>Runs the flow now, even if the flow is paused. If an earlier run is still active, the flow's overlap policy decides what happens.</summary>
+    /// <param name="commandId">An idempotency key. A repeated call with the same key returns the same run, as long as that run is still in the flow's history.</param>
+    /// <param name="ask">The run's options, as a <see cref="FlowRunRequest"/> in JSON. Pass null to run the entire flow with its default parameters.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="NotFoundException">No such flow.</exception>
     /// <exception cref="UnavailableException">An earlier run is still waiting to be submitted to the task queue.</exception>
@@ -49,13 +55,16 @@ public interface IFlowGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Runs the flow for past dataset versions or schedule times. Successful runs are not repeated; failed runs resume at the failed step.</summary>
+    /// <summary>
+    /// Runs the flow for past dataset versions or scheduled times. Runs that already succeeded are not repeated, and runs that failed
+    /// resume at the failed step.
+    /// </summary>
     /// <returns>The id of the backfill task.</returns>
-    /// <exception cref="InvalidInputException">The range is invalid, or it contains no dataset versions or scheduled times, or too many.</exception>
+    /// <exception cref="InvalidInputException">The backfill's range is invalid, is empty, or contains too many dataset versions or scheduled times.</exception>
     [Alias("Backfill")]
     Task<string> BackfillAsync(FlowBackfill backfill, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the flow; its runs continue. Does nothing if the flow does not exist.</summary>
+    /// <summary>Deletes the flow without stopping its active runs. Does nothing if the flow does not exist.</summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 
@@ -64,16 +73,19 @@ public interface IFlowGrain : IGrainWithStringKey
     [Alias("Notice")]
     Task NoticeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Runs the flow for a topic's event, if the event matches its triggers. Repeating a trigger does not start another run.</summary>
+    /// <summary>
+    /// Runs the flow for an event from a topic, if the event matches one of the flow's triggers. Delivering the same event again does not
+    /// start another run.
+    /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="cause">The event's topic, partition and position, such as <c>topic/deliveries@2-1041</c>.</param>
-    /// <param name="ask">A <see cref="FlowRunRequest"/> with the event, as JSON.</param>
+    /// <param name="ask">A <see cref="FlowRunRequest"/> in JSON that contains the event.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="UnavailableException">The flow is paused, or another run is already waiting. Deliver the event again later.</exception>
     [Alias("Take")]
     Task TakeAsync(string topic, string cause, string ask, CancellationToken cancellationToken);
 
-    /// <summary>Records the end of a run. If the run completed all its steps, flows that wait for this flow are notified.</summary>
+    /// <summary>Records that a run of this flow has ended. If the run completed all its steps, the flows that this flow triggers are notified.</summary>
     /// <param name="run">The run.</param>
     /// <param name="error">The reason for the failure; null if the run did not fail.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -1,20 +1,20 @@
 namespace OrleansMl.Contracts.History;
 
-/// <summary>What a <see cref="MetricHistory"/> describes.</summary>
+/// <summary>The kind of subject whose metrics a <see cref="MetricHistory"/> contains, such as a silo or a model.</summary>
 public enum HistoryScope
 {
-    /// <summary>The sums over the projects that the caller may read. The name is empty.</summary>
+    /// <summary>The history contains totals over all projects that the caller may read. A history with this scope has an empty name.</summary>
     Cluster = 0,
 
-    /// <summary>A silo's CPU, GPUs, memory and disk.</summary>
+    /// <summary>The history covers a silo's CPU, GPUs, memory and disk.</summary>
     Silo = 1,
 
-    /// <summary>A project's requests, queue, compute slots and storage.</summary>
+    /// <summary>The history covers a project's requests, queued tasks, compute slots and storage.</summary>
     Project = 2,
 
-    /// <summary>A model's requests, errors and latency, over all versions and silos.</summary>
+    /// <summary>The history covers a model's requests, errors and latency, across all versions and silos.</summary>
     Model = 3,
 
-    /// <summary>The drift and missing values of a monitored model's inputs. The name is the model's.</summary>
+    /// <summary>The history covers the drift and missing values of a monitored model's inputs. A history with this scope has the model's name.</summary>
     Inputs = 4,
 }

@@ -3,19 +3,22 @@ namespace OrleansMl.Contracts.History;
 /// <summary>The values of one metric over time.</summary>
 public sealed record HistorySeries
 {
-    /// <summary>One of <see cref="HistoryMetrics"/>.</summary>
+    /// <summary>The metric's name, which is one of the constants in <see cref="HistoryMetrics"/>.</summary>
     public required string Metric { get; init; }
 
-    /// <summary>The input, output, GPU or accelerator; null if the metric has only one series.</summary>
+    /// <summary>The name of the model input, model output, GPU or accelerator that this series measures. Null if the metric has only one series.</summary>
     public string? Label { get; init; }
 
     /// <summary>The unit of the values.</summary>
     public required HistoryUnit Unit { get; init; }
 
-    /// <summary>One value per step, oldest first. A value is null if nothing was measured in its step.</summary>
+    /// <summary>The metric's values, one per time step, oldest first. A value is null if nothing was measured during that time step.</summary>
     public required IReadOnlyList<double?> Values { get; init; }
 
-    /// <summary>The value for the whole range: the total of a count, the percentile of all requests, or the mean.</summary>
+    /// <summary>
+    /// The metric's value over the whole time range. This value is the total for a count, the percentile over all requests for a latency,
+    /// and otherwise the mean.
+    /// </summary>
     public double? Overall { get; init; }
 
     /// <summary>The newest value that is not null.</summary>

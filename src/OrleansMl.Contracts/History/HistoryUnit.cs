@@ -6,7 +6,7 @@ public enum HistoryUnit
     /// <summary>A number without a unit.</summary>
     Number = 0,
 
-    /// <summary>The number of events in a step.</summary>
+    /// <summary>The number of events in one time step.</summary>
     Count = 1,
 
     /// <summary>Events per second.</summary>

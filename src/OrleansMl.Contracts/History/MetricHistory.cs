@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.History;
 /// <summary>The metrics of a model, silo or project over time, as the cluster recorded them.</summary>
 public sealed record MetricHistory
 {
-    /// <summary>What the history describes.</summary>
+    /// <summary>The kind of subject whose metrics the history contains, such as a silo or a model.</summary>
     public required HistoryScope Scope { get; init; }
 
     /// <summary>The name of the model, silo or project.</summary>
@@ -12,27 +12,30 @@ public sealed record MetricHistory
     /// <summary>How far back the history reaches.</summary>
     public required HistoryRange Range { get; init; }
 
-    /// <summary>The start of the first step. The last step contains the present and is incomplete.</summary>
+    /// <summary>The time at which the history's first time step starts. The last time step includes the current time, so its data is incomplete.</summary>
     public required DateTimeOffset From { get; init; }
 
-    /// <summary>The length of a step, in seconds.</summary>
+    /// <summary>The length of each time step, in seconds.</summary>
     public required int StepSeconds { get; init; }
 
-    /// <summary>The number of steps, which is the number of values of each series.</summary>
+    /// <summary>The number of time steps in the history. Each series has one value per time step.</summary>
     public required int Steps { get; init; }
 
     /// <summary>The series that have at least one value.</summary>
     public IReadOnlyList<HistorySeries> Series { get; init; } = [];
 
-    /// <summary>A model's new versions, alias moves and alerts in the range, oldest first. Empty in lists.</summary>
+    /// <summary>
+    /// The model's version registrations, alias moves and alerts during the time range, oldest first. The list is empty if the history was
+    /// returned as part of a list of histories.
+    /// </summary>
     public IReadOnlyList<HistoryMark> Marks { get; init; } = [];
 
-    /// <summary>What was left out because of a limit; null if nothing was.</summary>
+    /// <summary>An explanation of why data is missing from the history, for example because a limit was reached. Null if nothing was left out.</summary>
     public string? Note { get; init; }
 
-    /// <summary>Returns a series, or null if it has no values.</summary>
-    /// <param name="metric">One of <see cref="HistoryMetrics"/>.</param>
-    /// <param name="label">The series' label; null for the first series of the metric.</param>
+    /// <summary>Returns the time series of a metric, or null if the history has no values for that metric.</summary>
+    /// <param name="metric">The metric's name, which is one of the constants in <see cref="HistoryMetrics"/>.</param>
+    /// <param name="label">The label of the series to return, such as an input's name. Pass null to get the metric's first series.</param>
     public HistorySeries? Find(string metric, string? label = null) =>
         Series.FirstOrDefault(series =>
             series.Metric == metric && (label is null || series.Label == label)

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>How one labeling function votes. Coverage, overlaps and conflicts are fractions of all rows, from 0 to 1.</summary>
+/// <summary>Statistics on the votes of one labeling function. Coverage, overlaps and conflicts are fractions of all rows, from 0 to 1.</summary>
 public sealed record FunctionAnalysis
 {
     /// <summary>The function's name.</summary>
@@ -11,33 +11,39 @@ public sealed record FunctionAnalysis
     /// <summary>The function's version, such as <c>spam:has_link@2</c>.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The classes that it voted for.</summary>
+    /// <summary>The classes that the labeling function voted for.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 
-    /// <summary>The number of rows on which it votes.</summary>
+    /// <summary>The number of rows on which the labeling function votes.</summary>
     public long Votes { get; init; }
 
-    /// <summary>The fraction of rows on which it votes.</summary>
+    /// <summary>The fraction of rows on which the labeling function votes.</summary>
     public double Coverage { get; init; }
 
-    /// <summary>The fraction of rows on which it and another function vote.</summary>
+    /// <summary>The fraction of rows on which this labeling function and at least one other function both vote.</summary>
     public double Overlaps { get; init; }
 
-    /// <summary>The fraction of rows on which it votes and another function votes for a different class.</summary>
+    /// <summary>The fraction of rows on which this labeling function and another function vote for different classes.</summary>
     public double Conflicts { get; init; }
 
-    /// <summary>Its votes that match a label from people.</summary>
+    /// <summary>The number of the labeling function's votes that match the row's human label.</summary>
     public long Correct { get; init; }
 
-    /// <summary>Its votes that contradict a label from people.</summary>
+    /// <summary>The number of the labeling function's votes that contradict the row's human label.</summary>
     public long Incorrect { get; init; }
 
-    /// <summary>The fraction of its votes on labeled rows that are correct; null if it votes on no labeled row.</summary>
+    /// <summary>
+    /// The fraction of the labeling function's votes that are correct, among rows with a human label. Null if the function does not vote on
+    /// any row with a human label.
+    /// </summary>
     public double? Accuracy { get; init; }
 
     /// <summary>The 95% Wilson interval of <see cref="Accuracy"/>.</summary>
     public ConfidenceInterval? AccuracyInterval { get; init; }
 
-    /// <summary>Example rows: incorrect votes first, then conflicts, then other votes.</summary>
+    /// <summary>
+    /// Example rows on which the labeling function votes. Rows with incorrect votes are listed first, followed by rows on which another
+    /// function disagrees, and then the remaining rows.
+    /// </summary>
     public IReadOnlyList<VoteExample> Examples { get; init; } = [];
 }

@@ -3,18 +3,21 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>A labeling, keyed by name: a dataset's classes and the labeling functions that vote on its rows.</summary>
+/// <summary>
+/// A labeling, which defines a dataset's classes and the labeling functions that vote on the dataset's rows. The grain's key is the
+/// labeling's name.
+/// </summary>
 [Alias("oml.ILabelingGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Labeling)]
 public interface ILabelingGrain : IGrainWithStringKey
 {
-    /// <summary>Creates or updates the labeling; the change is durable when this returns.</summary>
+    /// <summary>Creates or updates the labeling definition, and returns once the change is durable.</summary>
     /// <param name="document">The definition, YAML or JSON.</param>
     /// <param name="by">The caller's name.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidInputException">The document is invalid or does not match its dataset.</exception>
-    /// <exception cref="NotFoundException">A dataset, model or shared function does not exist.</exception>
+    /// <exception cref="InvalidInputException">The labeling's definition is invalid or does not match the dataset to be labeled.</exception>
+    /// <exception cref="NotFoundException">The definition refers to a dataset, model or shared labeling function that does not exist.</exception>
     [Alias("Save")]
     [ClientAccess(Permission.Train, ClientScope.None, Action = "labeling.save", Kind = "labeling")]
     Task<LabelingSnapshot> SaveAsync(
@@ -23,7 +26,7 @@ public interface ILabelingGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns a version (null for the latest), or null if it does not exist.</summary>
+    /// <summary>Returns a version of the labeling definition, or null if that version does not exist. Pass null to get the latest version.</summary>
     [AlwaysInterleave]
     [Alias("Get")]
     [ClientAccess(Permission.Read, ClientScope.None)]

@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>The cross-validated scores of a label model on the labels from people.</summary>
+/// <summary>The scores of one candidate label model, cross-validated against the human labels.</summary>
 public sealed record LabelModelCandidate
 {
-    /// <summary><c>majority</c>, <c>generative</c> or <c>weighted</c>.</summary>
+    /// <summary>The kind of label model: <c>majority</c>, <c>generative</c> or <c>weighted</c>.</summary>
     public required string Model { get; init; }
 
     /// <summary>The accuracy, from 0 to 1.</summary>

@@ -2,10 +2,10 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>How the functions of a labeling vote on a dataset version: the result of a <c>label-analysis</c> task.</summary>
+/// <summary>The result of a <c>label-analysis</c> task, which measures how labeling functions vote on the rows of a dataset version.</summary>
 public sealed record LabelingAnalysis
 {
-    /// <summary>The labeling's version, <c>name@version</c>.</summary>
+    /// <summary>The version of the labeling definition that was used, as <c>name@version</c>.</summary>
     public required string Labeling { get; init; }
 
     /// <summary>The dataset version.</summary>
@@ -14,21 +14,21 @@ public sealed record LabelingAnalysis
     /// <summary>The number of rows.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>The rows with at least one vote.</summary>
+    /// <summary>The number of rows on which at least one labeling function votes.</summary>
     public long CoveredRows { get; init; }
 
-    /// <summary>The rows with a label from people.</summary>
+    /// <summary>The number of rows that have a human label.</summary>
     public long LabeledRows { get; init; }
 
-    /// <summary>One entry per function.</summary>
+    /// <summary>The vote statistics of each labeling function.</summary>
     public IReadOnlyList<FunctionAnalysis> Functions { get; init; } = [];
 
-    /// <summary>Pairs of functions that do not provide independent evidence.</summary>
+    /// <summary>Pairs of labeling functions whose votes are correlated, and therefore do not count as independent evidence.</summary>
     public IReadOnlyList<CorrelatedFunctions> Correlated { get; init; } = [];
 
-    /// <summary>The functions that had to be computed for some or all rows. The votes of functions that are not listed came from the cache.</summary>
+    /// <summary>The labeling functions that had to be run on some or all rows. The votes of functions that are not listed came from the cache.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 
-    /// <summary>Warnings and remarks, one sentence or two per entry.</summary>
+    /// <summary>Warnings and remarks about the analysis. Each entry has one or two sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

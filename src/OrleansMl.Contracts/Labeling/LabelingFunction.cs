@@ -5,15 +5,18 @@ namespace OrleansMl.Contracts.Labeling;
 [Alias("oml.LabelingFunction")]
 public sealed record LabelingFunction
 {
-    /// <summary>The function's name in this labeling.</summary>
+    /// <summary>The function's name within the labeling definition that uses the function.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The function's ID in the form <c>LABELING:FUNCTION@VERSION</c>, such as <c>spam:has_link@2</c>. The ID names the labeling that defines the function.</summary>
+    /// <summary>
+    /// The function's ID in the form <c>LABELING:FUNCTION@VERSION</c>, such as <c>spam:has_link@2</c>. The part before the colon is the
+    /// name of the labeling that defines the function.
+    /// </summary>
     [Id(1)]
     public required string Id { get; init; }
 
-    /// <summary><c>sql</c>, <c>keywords</c>, <c>regex</c>, <c>lookup</c>, <c>model</c> or <c>column</c>.</summary>
+    /// <summary>The kind of labeling function: <c>sql</c>, <c>keywords</c>, <c>regex</c>, <c>lookup</c>, <c>model</c> or <c>column</c>.</summary>
     [Id(2)]
     public required string Kind { get; init; }
 

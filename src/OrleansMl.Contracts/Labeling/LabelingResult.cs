@@ -2,13 +2,13 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>The dataset version with probabilistic labels that a <c>label</c> task wrote.</summary>
+/// <summary>The result of a <c>label</c> task, which writes a dataset version with probabilistic labels.</summary>
 public sealed record LabelingResult
 {
     /// <summary>The labeled dataset version.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The labeling's version, <c>name@version</c>.</summary>
+    /// <summary>The version of the labeling definition that was used, as <c>name@version</c>.</summary>
     public required string Labeling { get; init; }
 
     /// <summary>The dataset version whose rows were labeled.</summary>
@@ -20,40 +20,46 @@ public sealed record LabelingResult
     /// <summary>The number of rows in the labeled dataset.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>The rows with a label from people.</summary>
+    /// <summary>The number of rows that have a human label.</summary>
     public long HumanRows { get; init; }
 
-    /// <summary>The rows that the label model labeled from votes.</summary>
+    /// <summary>The number of rows that the label model labeled from the votes of labeling functions.</summary>
     public long FunctionRows { get; init; }
 
-    /// <summary>The source rows with neither a vote nor a label from people.</summary>
+    /// <summary>The number of source rows that have neither a labeling function's vote nor a human label.</summary>
     public long UncoveredRows { get; init; }
 
-    /// <summary>The number of labeled rows by most probable class.</summary>
+    /// <summary>The number of labeled rows in each class. Each row is counted under its most probable class.</summary>
     public IReadOnlyDictionary<string, long> Classes { get; init; } =
         new Dictionary<string, long>();
 
-    /// <summary>The label model: <c>majority</c>, <c>generative</c> or <c>weighted</c>; null if the labeling has no votes.</summary>
+    /// <summary>
+    /// The label model that combined the labeling functions' votes: <c>majority</c>, <c>generative</c> or <c>weighted</c>. Null if there
+    /// were no votes to combine.
+    /// </summary>
     public string? LabelModel { get; init; }
 
     /// <summary>Why this label model was chosen.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The candidates' scores; empty if there were too few labels from people to compare them.</summary>
+    /// <summary>The scores of the candidate label models; empty if there were too few human labels to compare the candidates.</summary>
     public IReadOnlyList<LabelModelCandidate> Scores { get; init; } = [];
 
-    /// <summary>Pairs of functions that do not provide independent evidence.</summary>
+    /// <summary>Pairs of labeling functions whose votes are correlated, and therefore do not count as independent evidence.</summary>
     public IReadOnlyList<CorrelatedFunctions> Correlated { get; init; } = [];
 
     /// <summary>The number of labeling functions.</summary>
     public int Functions { get; init; }
 
-    /// <summary>The functions that had to be computed for some or all rows. The votes of functions that are not listed came from the cache.</summary>
+    /// <summary>The labeling functions that had to be run on some or all rows. The votes of functions that are not listed came from the cache.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 
-    /// <summary>True if the task returned the existing dataset version because its inputs were unchanged. The client libraries set this property if the task has a <c>ReusedFromId</c>.</summary>
+    /// <summary>
+    /// True if the task's inputs were unchanged, so the task returned an existing dataset version instead of writing a new one. The client
+    /// libraries set this property if the task's <c>ReusedFromId</c> is not null.
+    /// </summary>
     public bool IsReused { get; init; }
 
-    /// <summary>Warnings and remarks, one sentence or two per entry.</summary>
+    /// <summary>Warnings and remarks about the generated labels. Each entry has one or two sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

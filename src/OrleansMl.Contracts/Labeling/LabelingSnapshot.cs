@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>A version of a labeling.</summary>
+/// <summary>A version of a labeling, which defines a dataset's classes and labeling functions.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LabelingSnapshot")]
 public sealed record LabelingSnapshot
@@ -9,15 +9,15 @@ public sealed record LabelingSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The version number. A change to anything but the description creates the next version.</summary>
+    /// <summary>The labeling's version number. Any change to the definition creates a new version, unless only the description changed.</summary>
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>All stored versions, oldest first.</summary>
+    /// <summary>The numbers of all stored versions of the labeling, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<int> Versions { get; init; } = [];
 
-    /// <summary>The document, YAML or JSON, as it was saved.</summary>
+    /// <summary>The labeling's definition in YAML or JSON, as it was saved.</summary>
     [Id(3)]
     public required string Document { get; init; }
 
@@ -25,7 +25,10 @@ public sealed record LabelingSnapshot
     [Id(4)]
     public string Description { get; init; } = "";
 
-    /// <summary>The dataset whose rows are labeled: <c>name</c> for its latest version, or <c>name@version</c>.</summary>
+    /// <summary>
+    /// The dataset whose rows are labeled. The form <c>name@version</c> selects a specific version, and a name alone selects the latest
+    /// version.
+    /// </summary>
     [Id(5)]
     public required string Dataset { get; init; }
 
@@ -33,7 +36,7 @@ public sealed record LabelingSnapshot
     [Id(6)]
     public required IReadOnlyList<string> Classes { get; init; }
 
-    /// <summary>The column that holds labels from people; null if there is none.</summary>
+    /// <summary>The dataset column that contains existing human labels; null if the labeling does not name a label column to read.</summary>
     [Id(7)]
     public string? KnownLabels { get; init; }
 
@@ -49,7 +52,7 @@ public sealed record LabelingSnapshot
     [Id(10)]
     public required string Output { get; init; }
 
-    /// <summary>The labeling functions; empty if all labels come from people.</summary>
+    /// <summary>The labeling functions; empty if all labels are assigned manually.</summary>
     [Id(11)]
     public IReadOnlyList<LabelingFunction> Functions { get; init; } = [];
 

@@ -3,16 +3,22 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Lineage;
 
-/// <summary>A lineage step: an operation that produced a resource from other resources. Resources are named <c>data/fashion@3</c>, <c>model/fashion@7</c>, <c>file/SHA-256</c> or <c>work/ID</c>.</summary>
+/// <summary>
+/// A lineage step: an operation that produced a resource from other resources. Resource names have forms such as <c>data/fashion@3</c>,
+/// <c>model/fashion@7</c>, <c>file/SHA-256</c> and <c>work/ID</c>.
+/// </summary>
 public sealed record Derivation
 {
     /// <summary>The resource that was produced.</summary>
     public required string Made { get; init; }
 
-    /// <summary>The operation: <c>import</c>, <c>training</c>, <c>scoring</c>, <c>rounds</c>, <c>pipeline</c>, or a task kind.</summary>
+    /// <summary>
+    /// The operation that produced the resource: <c>import</c>, <c>training</c>, <c>scoring</c>, <c>rounds</c> (federated learning),
+    /// <c>pipeline</c>, or the kind of a background task.
+    /// </summary>
     public required string Operation { get; init; }
 
-    /// <summary>The SHA-256 of the operation, its version, its parameters and its inputs. Identical derivations have the same hash.</summary>
+    /// <summary>The SHA-256 hash of the operation's name, version, parameters and inputs. Identical derivations have the same hash.</summary>
     public required string Hash { get; init; }
 
     /// <summary>The input resources.</summary>
@@ -27,7 +33,7 @@ public sealed record Derivation
     /// <summary>When the resource was produced.</summary>
     public DateTimeOffset At { get; init; }
 
-    /// <summary>For an import: the names and sizes of its files; null when they were not recorded.</summary>
+    /// <summary>The names and sizes of the imported files, if the operation is an import. Null if the files were not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ImportedFile>? Sources { get; init; }
 }

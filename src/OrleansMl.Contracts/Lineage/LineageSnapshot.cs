@@ -1,14 +1,17 @@
 namespace OrleansMl.Contracts.Lineage;
 
-/// <summary>The transitive upstream or downstream lineage of a resource.</summary>
+/// <summary>
+/// The lineage of a resource: either everything that the resource was derived from, or everything derived from the resource. Indirect
+/// derivations are included.
+/// </summary>
 public sealed record LineageSnapshot
 {
-    /// <summary>The resource.</summary>
+    /// <summary>The resource whose lineage is listed.</summary>
     public required string Thing { get; init; }
 
-    /// <summary>The steps, nearest first.</summary>
+    /// <summary>The lineage steps, ordered by distance from the resource, nearest first.</summary>
     public required IReadOnlyList<Derivation> Steps { get; init; }
 
-    /// <summary>Whether there are more steps than fit in one response.</summary>
+    /// <summary>Whether some lineage steps were omitted because they did not fit in one response.</summary>
     public bool More { get; init; }
 }

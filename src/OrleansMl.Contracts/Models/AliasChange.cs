@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>One move of an alias.</summary>
+/// <summary>A record of one change to a model alias, which was set, moved or removed.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AliasChange")]
 public sealed record AliasChange
@@ -13,7 +13,7 @@ public sealed record AliasChange
     [Id(1)]
     public int? From { get; init; }
 
-    /// <summary>The version that the alias was moved to; null if it was removed.</summary>
+    /// <summary>The version that the alias was moved to; null if the alias was removed.</summary>
     [Id(2)]
     public int? To { get; init; }
 

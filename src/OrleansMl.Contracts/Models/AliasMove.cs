@@ -5,19 +5,22 @@ namespace OrleansMl.Contracts.Models;
 [Alias("oml.AliasMove")]
 public sealed record AliasMove
 {
-    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
+    /// <summary>An idempotency key chosen by the caller. A repeated request with the same key returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
-    /// <summary>The alias: a resource name that is not a number.</summary>
+    /// <summary>The name of the alias, which must be a valid resource name and must not be a number.</summary>
     [Id(1)]
     public required string Alias { get; init; }
 
-    /// <summary>The version; null removes the alias.</summary>
+    /// <summary>The model version that the alias should point to, or null to remove the alias.</summary>
     [Id(2)]
     public int? Version { get; init; }
 
-    /// <summary>If given, the alias moves only if it currently points to this version; 0 means that it must be unset.</summary>
+    /// <summary>
+    /// If a version is given, the alias moves only if it currently points to that version. The value 0 requires that the alias does not
+    /// exist yet.
+    /// </summary>
     [Id(3)]
     public int? Expected { get; init; }
 

@@ -7,15 +7,21 @@ namespace OrleansMl.Contracts.Models;
 [Alias("oml.DataRequirement")]
 public sealed record DataRequirement
 {
-    /// <summary>The dataset version in the training configuration, without the features joined from the feature store; null for a model that was not trained here.</summary>
+    /// <summary>
+    /// The dataset version that the training configuration names, before features from the feature store were joined to it. Null if the
+    /// model was not trained in OrleansMl.
+    /// </summary>
     [Id(0)]
     public DatasetVersionId? Source { get; init; }
 
-    /// <summary>The column with each row's timestamp. Rows with a timestamp get their features by a point-in-time join. If null, every row gets the latest feature values.</summary>
+    /// <summary>
+    /// The column that contains each row's timestamp. Rows with a timestamp get their features by a point-in-time join. If this property is
+    /// null, every row gets the latest feature values.
+    /// </summary>
     [Id(1)]
     public string? Time { get; init; }
 
-    /// <summary>The column or feature of each input.</summary>
+    /// <summary>The dataset column or feature that supplies each of the model's inputs.</summary>
     [Id(2)]
     public required IReadOnlyList<InputSource> Inputs { get; init; }
 }

@@ -2,20 +2,23 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model with its version numbers and aliases, keyed by name.</summary>
+/// <summary>A registered model with its version numbers and aliases. The grain's key is the model's name.</summary>
 [Alias("oml.IModelGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]
 public interface IModelGrain : IGrainWithStringKey
 {
-    /// <summary>Registers the next version and applies its promotion rules; durable when this returns.</summary>
+    /// <summary>Registers the model's next version and applies that version's promotion rules. The registration is durable when the call returns.</summary>
     [Alias("RegisterVersion")]
     Task<ModelVersionSnapshot> RegisterVersionAsync(
         ModelRegistration registration,
         CancellationToken cancellationToken
     );
 
-    /// <summary>Assigns the next number to a version that is stored but not served, and returns it; durable when this returns.</summary>
+    /// <summary>
+    /// Registers a model version that is only stored and cannot be served, and returns the version's number. The registration is durable
+    /// when the call returns.
+    /// </summary>
     [Alias("RegisterStoredVersion")]
     Task<int> RegisterStoredVersionAsync(
         string commandId,
@@ -23,12 +26,15 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns the number that the next version will get; 1 if the name is unused.</summary>
+    /// <summary>Returns the number that the model's next version will get, which is 1 if no model has used this name.</summary>
     [Alias("GetNextVersion")]
     Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
 
-    /// <summary>Deletes a version with its aliases, or all versions if the version is null. Repeating the call has no effect.</summary>
-    /// <exception cref="ConflictException">The model requires approval, and its champion would be deleted.</exception>
+    /// <summary>
+    /// Deletes a model version and the aliases that point to it. Pass null as the version to delete all versions. Repeating the call has no
+    /// effect.
+    /// </summary>
+    /// <exception cref="ConflictException">The call would delete the version with the alias <c>champion</c>, which is not allowed while the model requires approval.</exception>
     [Alias("Delete")]
     Task DeleteAsync(int? version, string by, CancellationToken cancellationToken);
 
@@ -38,31 +44,35 @@ public interface IModelGrain : IGrainWithStringKey
     Task<ModelSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns a version by number, or null if it does not exist.</summary>
-    /// <exception cref="NotFoundException">The version is one of <see cref="ModelSnapshot.StoredVersions"/>.</exception>
+    /// <exception cref="NotFoundException">The version is only stored and cannot be served; see <see cref="ModelSnapshot.StoredVersions"/>.</exception>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("GetVersion")]
     Task<ModelVersionSnapshot?> GetVersionAsync(int version, CancellationToken cancellationToken);
 
-    /// <summary>Resolves <c>latest</c>, an alias or a numeric string to a version number; returns null if there is no match. An empty string resolves to <c>champion</c> if that alias exists, otherwise to the latest version.</summary>
+    /// <summary>
+    /// Resolves <c>latest</c>, an alias or a numeric string to a version number, or returns null if no version matches. An empty string
+    /// resolves to <c>champion</c> if that alias exists, otherwise to the latest version.
+    /// </summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]
     [Alias("Resolve")]
     Task<int?> ResolveAsync(string reference, CancellationToken cancellationToken);
 
-    /// <summary>Points an alias at a version, or removes it, atomically and with history.</summary>
+    /// <summary>Atomically points an alias at a version, or removes the alias. The change is recorded in the model's alias history.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
-    /// <exception cref="ConflictException">The alias does not point where the caller expected.</exception>
+    /// <exception cref="ConflictException">The alias does not point to the version that the caller expected.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.alias.move")]
     [Alias("MoveAlias")]
     Task<ModelSnapshot> MoveAliasAsync(AliasMove move, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Gives the alias <c>champion</c> to the version that is currently served by default. Newer versions then no longer take over the
-    /// traffic automatically. An existing champion keeps the alias. Does nothing if the model has no version.
+    /// Gives the alias <c>champion</c> to the version that is currently served by default. Once the model has a champion, newer versions no
+    /// longer take over the traffic automatically. An existing champion keeps the alias. The call does nothing if the model has no
+    /// versions.
     /// </summary>
     [Alias("KeepChampion")]
     Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);
 
-    /// <summary>Sets the model's review rules.</summary>
+    /// <summary>Sets whether the model's versions require approval, and who may approve them.</summary>
     /// <exception cref="NotFoundException">No such model.</exception>
     [Alias("SetReview")]
     Task<ModelSnapshot> SetReviewAsync(
@@ -71,7 +81,10 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Proposes a version for the alias <c>champion</c>. A pending or approved proposal is left unchanged.</summary>
+    /// <summary>
+    /// Proposes that a version receive the alias <c>champion</c>. If the version already has a pending or approved proposal, that proposal
+    /// is left unchanged.
+    /// </summary>
     /// <exception cref="NotFoundException">No such version.</exception>
     [Alias("Propose")]
     Task<ModelSnapshot> ProposeAsync(
@@ -81,9 +94,9 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Approves or declines a proposed version, without moving the alias.</summary>
+    /// <summary>Approves or declines a proposed version, without moving the alias <c>champion</c>.</summary>
     /// <exception cref="NotFoundException">The version was not proposed.</exception>
-    /// <exception cref="ConflictException">The caller may not decide, or a different decision was already made.</exception>
+    /// <exception cref="ConflictException">The caller is not allowed to approve or decline this version, or the proposal already has a different decision.</exception>
     [Alias("Decide")]
     Task<ModelSnapshot> DecideAsync(
         int version,

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A model version's record, by its id (<c>churn@7</c>). Written once by its model's grain.</summary>
+/// <summary>Stores the record of one model version, which the model's grain writes once. The grain's key is the version's id, such as <c>churn@7</c>.</summary>
 [Alias("oml.IModelVersionGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]

@@ -11,11 +11,11 @@ public sealed record InputSource
     [Id(0)]
     public required string Input { get; init; }
 
-    /// <summary>The column's name in the rows.</summary>
+    /// <summary>The name of the dataset column that contains the input's values.</summary>
     [Id(1)]
     public required string Column { get; init; }
 
-    /// <summary>The feature store feature that fills the column; null if the input data supplies the column itself.</summary>
+    /// <summary>The feature that the feature store supplies for this column; null if the column comes directly from the input data.</summary>
     [Id(2)]
     public FeatureOrigin? Feature { get; init; }
 }

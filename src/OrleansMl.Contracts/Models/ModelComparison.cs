@@ -5,41 +5,56 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A comparison of two model versions on the same rows.</summary>
 public sealed record ModelComparison
 {
-    /// <summary>The version.</summary>
+    /// <summary>The model version that is being evaluated.</summary>
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>The version to compare with; null if there is none yet.</summary>
+    /// <summary>The model version that <see cref="Model"/> is compared with; null if there is no version to compare with yet.</summary>
     public ModelVersionId? Against { get; init; }
 
-    /// <summary>A summary of the feature store join for <see cref="Model"/>; null if that version uses no feature view.</summary>
+    /// <summary>
+    /// A summary of how features from the feature store were joined to the rows for <see cref="Model"/>. Null if that model version uses no
+    /// feature view.
+    /// </summary>
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
-    /// <summary>A summary of the feature store join for <see cref="Against"/>; null if that version uses no feature view.</summary>
+    /// <summary>
+    /// A summary of how features from the feature store were joined to the rows for <see cref="Against"/>. Null if that model version uses
+    /// no feature view.
+    /// </summary>
     public Datasets.FeatureJoinSummary? AgainstFeatures { get; init; }
 
-    /// <summary>The columns in which missing values were imputed for the model; null: there are none.</summary>
+    /// <summary>The columns in which missing values were imputed for <see cref="Model"/>; null if no values were imputed.</summary>
     public IReadOnlyList<Serving.Jobs.ImputedColumn>? Imputed { get; init; }
 
-    /// <summary>The columns in which missing values were imputed for <see cref="Against"/>; null if there are none.</summary>
+    /// <summary>The columns in which missing values were imputed for <see cref="Against"/>; null if no values were imputed.</summary>
     public IReadOnlyList<Serving.Jobs.ImputedColumn>? AgainstImputed { get; init; }
 
     /// <summary>The dataset version that the rows come from.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The number of rows that the other version can score but this version cannot. They are excluded from all slices.</summary>
+    /// <summary>
+    /// The number of rows that <see cref="Against"/> can score but <see cref="Model"/> cannot. Rows that only <see cref="Against"/> can
+    /// score are excluded from the comparison.
+    /// </summary>
     public long Unanswered { get; init; }
 
-    /// <summary>A note on whether the scores use human labels or labels from labeling functions; null if the dataset has no labels from labeling functions.</summary>
+    /// <summary>
+    /// A note that says whether the scores were computed against human labels or against labels from labeling functions. Null if the
+    /// dataset has no labels from labeling functions.
+    /// </summary>
     public string? LabelNote { get; init; }
 
-    /// <summary>Whether the scores include rows that labeling functions labeled.</summary>
+    /// <summary>Whether the scores include rows whose labels came from labeling functions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasFunctionLabels { get; init; }
 
-    /// <summary>Reasons why the scores may mislead, such as rows that a version may have been trained on; null if there are none.</summary>
+    /// <summary>
+    /// Warnings that the scores may be misleading, for example because a version may have been trained on the evaluated rows. Null if there
+    /// are no warnings.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    /// <summary>The scores of each output: first on all rows, then on each slice.</summary>
+    /// <summary>The scores of each model output. The scores on all rows are listed first, followed by the scores on each slice of the data.</summary>
     public required IReadOnlyList<SliceScore> Slices { get; init; }
 }

@@ -9,7 +9,10 @@ public sealed record ModelHistory
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The compared metric: the first output's accuracy, or r2 for a numeric output.</summary>
+    /// <summary>
+    /// The metric by which the versions are compared. The metric is the accuracy of the model's first output, or R² (<c>r2</c>) if that
+    /// output is numeric.
+    /// </summary>
     [Id(1)]
     public required string Metric { get; init; }
 

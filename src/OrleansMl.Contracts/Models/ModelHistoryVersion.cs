@@ -17,7 +17,7 @@ public sealed record ModelHistoryVersion
     [Id(2)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>When it was registered.</summary>
+    /// <summary>When the model version was registered.</summary>
     [Id(3)]
     public DateTimeOffset CreatedAt { get; init; }
 
@@ -25,11 +25,17 @@ public sealed record ModelHistoryVersion
     [Id(4)]
     public double? Score { get; init; }
 
-    /// <summary>How much worse this version scores than its parent version on the parent's older data.</summary>
+    /// <summary>
+    /// How much lower this version scores than its parent, the version from which it was warm-started. Both versions are scored on the
+    /// older data that was available to the parent.
+    /// </summary>
     [Id(5)]
     public double? Forgetting { get; init; }
 
-    /// <summary>The scores of this version and its parent, grouped by the dataset versions that added the rows.</summary>
+    /// <summary>
+    /// The scores of this version and of the version from which it was warm-started. The scores are broken down by the dataset versions
+    /// that added the evaluated rows.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<Training.EvaluationPart> Parts { get; init; } = [];
 }

@@ -15,7 +15,7 @@ public sealed record ModelLineage
     [Id(1)]
     public Training.TrainingRunId? Run { get; init; }
 
-    /// <summary>The attempt of that run.</summary>
+    /// <summary>The number of the training run's attempt that produced the model version.</summary>
     [Id(2)]
     public int? Attempt { get; init; }
 
@@ -27,23 +27,32 @@ public sealed record ModelLineage
     [Id(4)]
     public ModelVersionId? Parent { get; init; }
 
-    /// <summary>For an import: where the file came from.</summary>
+    /// <summary>The origin of the model file, if the version was imported.</summary>
     [Id(5)]
     public string? Source { get; init; }
 
-    /// <summary>Whether settings omitted from <see cref="Config"/> were inferred from the data. If false, omitted settings had the fixed defaults of release 0.1.0.</summary>
+    /// <summary>
+    /// Whether settings omitted from <see cref="Config"/> were inferred from the data. If this property is false, omitted settings had the
+    /// fixed defaults of release 0.1.0.
+    /// </summary>
     [Id(6)]
     public bool DataDecides { get; init; }
 
-    /// <summary>The data that the model needs; null: it was imported, or trained by release 0.2.0 or earlier.</summary>
+    /// <summary>
+    /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or
+    /// earlier.
+    /// </summary>
     [Id(10)]
     public DataRequirement? Data { get; init; }
 
-    /// <summary>For an import whose graph was rewritten for serving: the ONNX file as it was uploaded. Null if it is served unchanged.</summary>
+    /// <summary>
+    /// The ONNX file as it was uploaded, if an imported model's graph had to be rewritten for serving. Null if the uploaded file is served
+    /// unchanged.
+    /// </summary>
     [Id(20)]
     public Artifacts.ArtifactId? Original { get; init; }
 
-    /// <summary>The differential privacy of the training; null if the version was trained without it.</summary>
+    /// <summary>The differential privacy guarantee of the version's training; null if the version was trained without differential privacy.</summary>
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyGuarantee? Privacy { get; init; }

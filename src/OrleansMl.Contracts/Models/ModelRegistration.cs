@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Models;
 [Alias("oml.ModelRegistration")]
 public sealed record ModelRegistration
 {
-    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
+    /// <summary>An idempotency key chosen by the caller. A repeated request with the same key returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -29,11 +29,14 @@ public sealed record ModelRegistration
     [Id(5)]
     public IReadOnlyList<Training.Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>The conditions that must all hold for the alias to move. If empty, the alias does not move.</summary>
+    /// <summary>
+    /// The conditions that the new version must all meet to receive the alias <see cref="PromotionAlias"/>. If the list is empty, the alias
+    /// does not move.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<string> PromotionRules { get; init; } = [];
 
-    /// <summary>The alias that the rules move.</summary>
+    /// <summary>The alias that the new version receives if it meets the promotion rules.</summary>
     [Id(7)]
     public string PromotionAlias { get; init; } = "champion";
 
@@ -45,11 +48,17 @@ public sealed record ModelRegistration
     [Id(9)]
     public string? Pipeline { get; init; }
 
-    /// <summary>If given, the version is registered only if this is the current latest version; 0 means that no version may exist.</summary>
+    /// <summary>
+    /// If a number is given, the new version is registered only if the model's latest version has that number. The value 0 requires that
+    /// the model has no versions yet.
+    /// </summary>
     [Id(10)]
     public int? ExpectedLatest { get; init; }
 
-    /// <summary>The golden sample: inputs with the trained model's own outputs, which a silo verifies before serving the version. Imported versions have none.</summary>
+    /// <summary>
+    /// An artifact with sample inputs and the trained model's predictions for them. Before serving the version, a silo verifies that the
+    /// ONNX file reproduces the sample's predictions. Null for imported versions.
+    /// </summary>
     [Id(11)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
@@ -57,11 +66,14 @@ public sealed record ModelRegistration
     [Id(12)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>For an imported version: the reason, found at registration, why its requests cannot be batched; empty if they can. Null if this was not checked at registration; each silo then checks on load.</summary>
+    /// <summary>
+    /// The reason why requests to an imported model version cannot be batched, or an empty string if batching is possible. Null if batching
+    /// was not checked at registration, in which case each silo checks when it loads the version.
+    /// </summary>
     [Id(13)]
     public string? Unbatched { get; init; }
 
-    /// <summary>The findings of the leakage and sanity checks; null if they did not run.</summary>
+    /// <summary>The warnings from the data leakage and sanity checks during training; null if the checks did not run.</summary>
     [Id(14)]
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 }

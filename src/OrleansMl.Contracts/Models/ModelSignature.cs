@@ -7,31 +7,40 @@ namespace OrleansMl.Contracts.Models;
 [Alias("oml.ModelSignature")]
 public sealed record ModelSignature
 {
-    /// <summary>The inputs, as raw features.</summary>
+    /// <summary>The model's inputs, which take raw feature values.</summary>
     [Id(0)]
     public required IReadOnlyList<TensorSignature> Inputs { get; init; }
 
-    /// <summary>Outputs.</summary>
+    /// <summary>The model's outputs.</summary>
     [Id(1)]
     public required IReadOnlyList<TensorSignature> Outputs { get; init; }
 
-    /// <summary>The labels by class index, for a classifier.</summary>
+    /// <summary>A classifier's class labels, ordered by class index.</summary>
     [Id(2)]
     public IReadOnlyList<string> ClassLabels { get; init; } = [];
 
-    /// <summary><c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>.</summary>
+    /// <summary>The model's prediction task: <c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>.</summary>
     [Id(3)]
     public string Task { get; init; } = "unknown";
 
-    /// <summary>For an imported classifier: the output that holds the predicted class. Null if the graph does not show one.</summary>
+    /// <summary>
+    /// The name of the output that contains an imported classifier's predicted class. Null if no output of the ONNX graph could be
+    /// identified as the predicted class.
+    /// </summary>
     [Id(4)]
     public string? LabelOutput { get; init; }
 
-    /// <summary>For an imported classifier with a <see cref="LabelOutput"/>: the output that holds one probability per class. Null if it has none.</summary>
+    /// <summary>
+    /// The name of the output that contains an imported classifier's class probabilities. Null if the model has no probability output or no
+    /// <see cref="LabelOutput"/>.
+    /// </summary>
     [Id(5)]
     public string? ProbabilitiesOutput { get; init; }
 
-    /// <summary>The original class values that <see cref="LabelOutput"/> returns, by class index. Null unless the classes were renamed at import.</summary>
+    /// <summary>
+    /// The original class values that the output <see cref="LabelOutput"/> returns, ordered by class index. Null unless the classes were
+    /// renamed when the model was imported.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<string>? ClassValues { get; init; }
 
@@ -40,7 +49,7 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool RowByRow { get; init; }
 
-    /// <summary>Returns the class label for a value of <see cref="LabelOutput"/>.</summary>
+    /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {
         for (var i = 0; i < ClassValues?.Count && i < ClassLabels.Count; i++)

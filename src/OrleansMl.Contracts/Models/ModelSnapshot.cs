@@ -11,27 +11,33 @@ public sealed record ModelSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The latest version that can be served; 0 if all of the model's versions are stored but not servable (<see cref="StoredVersions"/>).</summary>
+    /// <summary>
+    /// The number of the latest version that can be served. The value is 0 if the model has only versions that are stored but cannot be
+    /// served (<see cref="StoredVersions"/>).
+    /// </summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
 
-    /// <summary>The version of each alias.</summary>
+    /// <summary>The version number that each alias points to.</summary>
     [Id(2)]
     public required IReadOnlyDictionary<string, int> Aliases { get; init; }
 
-    /// <summary>Moves of aliases, newest first, at most the last 1,000.</summary>
+    /// <summary>The model's most recent alias changes, newest first. At most 1,000 changes are kept.</summary>
     [Id(3)]
     public IReadOnlyList<AliasChange> History { get; init; } = [];
 
-    /// <summary>When its first version was registered.</summary>
+    /// <summary>When the model's first version was registered.</summary>
     [Id(4)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Whether its versions are pipelines of other models.</summary>
+    /// <summary>Whether the model's versions are pipelines that combine other models.</summary>
     [Id(5)]
     public bool IsPipeline { get; init; }
 
-    /// <summary>The newest version that is compatible with existing callers; null if that is the latest version. In a traffic policy, <c>latest</c> resolves to this version.</summary>
+    /// <summary>
+    /// The newest version whose inputs and outputs are compatible with existing callers; null if the latest version is compatible. In a
+    /// traffic policy, <c>latest</c> resolves to the newest compatible version.
+    /// </summary>
     [Id(6)]
     public int? Shared { get; init; }
 
@@ -39,15 +45,18 @@ public sealed record ModelSnapshot
     [Id(7)]
     public ReviewRules Review { get; init; } = new();
 
-    /// <summary>Versions that were proposed, one entry each, newest first; at most the last 100.</summary>
+    /// <summary>The proposals to give a version the alias <c>champion</c>, newest first, with one entry per version. At most 100 proposals are kept.</summary>
     [Id(8)]
     public IReadOnlyList<VersionProposal> Proposals { get; init; } = [];
 
-    /// <summary>The format of each version that MLflow's client registered without an ONNX file, such as <c>sklearn</c>. These versions are not served. Null if there are none.</summary>
+    /// <summary>
+    /// The model format, such as <c>sklearn</c>, of each version that an MLflow client registered without an ONNX file. Versions without an
+    /// ONNX file are stored but cannot be served. Null if MLflow clients registered no versions without an ONNX file.
+    /// </summary>
     [Id(9)]
     public IReadOnlyDictionary<int, string>? StoredVersions { get; init; }
 
-    /// <summary>The numbers of deleted versions, which are not reused. Null if there are none.</summary>
+    /// <summary>The numbers of deleted versions, or null if no version was deleted. Version numbers are never reused.</summary>
     [Id(10)]
     public IReadOnlyList<int>? DeletedVersions { get; init; }
 
@@ -69,7 +78,7 @@ public sealed record ModelSnapshot
         && StoredVersions?.ContainsKey(version) != true
         && DeletedVersions?.Contains(version) != true;
 
-    /// <summary>Explains why a version cannot be served. Version 0 stands for the latest one.</summary>
+    /// <summary>Returns a message that explains why a version cannot be served. Pass 0 for the latest version.</summary>
     public string ExplainNotServable(int version)
     {
         if (version == 0 && LatestVersion == 0)
@@ -91,7 +100,10 @@ public sealed record ModelSnapshot
         : WasChampion(version) ? VersionStage.Retired
         : VersionStage.Experiment;
 
-    /// <summary>Checks whether a version may receive the alias <c>champion</c>: it was approved or has had the alias before.</summary>
+    /// <summary>
+    /// Checks whether a version may receive the alias <c>champion</c>. If the model requires approval, only approved versions and former
+    /// champions may receive the alias.
+    /// </summary>
     public bool MayServe(int version) =>
         !Review.IsRequired
         || WasChampion(version)

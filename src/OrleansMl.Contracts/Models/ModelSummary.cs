@@ -6,21 +6,21 @@ public sealed record ModelSummary
     /// <summary>The model's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The latest version that can be served; 0 if there is none.</summary>
+    /// <summary>The number of the latest version that can be served; 0 if no version can be served.</summary>
     public required int LatestVersion { get; init; }
 
-    /// <summary>The version of each alias.</summary>
+    /// <summary>The version number that each alias points to.</summary>
     public required IReadOnlyDictionary<string, int> Aliases { get; init; }
 
-    /// <summary>When its first version was registered.</summary>
+    /// <summary>When the model's first version was registered.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>When its newest version was registered.</summary>
+    /// <summary>When the model's newest version was registered.</summary>
     public required DateTimeOffset UpdatedAt { get; init; }
 
-    /// <summary>Whether its versions are pipelines of other models.</summary>
+    /// <summary>Whether the model's versions are pipelines that combine other models.</summary>
     public bool IsPipeline { get; init; }
 
-    /// <summary>The proposed versions that await approval; null if there are none.</summary>
+    /// <summary>The proposed versions that await approval; null if no proposal is pending.</summary>
     public IReadOnlyList<int>? PendingVersions { get; init; }
 }

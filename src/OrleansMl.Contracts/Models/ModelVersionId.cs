@@ -25,8 +25,8 @@ public readonly record struct ModelVersionId : IParsable<ModelVersionId>
     [Id(1)]
     public int Version { get; }
 
-    /// <summary>Parses <c>name@version</c>.</summary>
-    /// <exception cref="FormatException">The string has another format.</exception>
+    /// <summary>Parses a model version id of the form <c>name@version</c>.</summary>
+    /// <exception cref="FormatException">The string does not have the form <c>name@version</c>.</exception>
     public static ModelVersionId Parse(string s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out var id)
             ? id
@@ -34,7 +34,7 @@ public readonly record struct ModelVersionId : IParsable<ModelVersionId>
                 $"'{s}' is not a model version: expected name@version, for example churn@7."
             );
 
-    /// <summary>Parses <c>name@version</c>; returns false if the string has another format.</summary>
+    /// <summary>Parses a model version id of the form <c>name@version</c>. Returns false if the string is not a valid id.</summary>
     public static bool TryParse(
         [NotNullWhen(true)] string? s,
         IFormatProvider? provider,

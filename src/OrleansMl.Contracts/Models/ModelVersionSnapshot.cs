@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Models;
 [Alias("oml.ModelVersionSnapshot")]
 public sealed record ModelVersionSnapshot
 {
-    /// <summary>Name and version.</summary>
+    /// <summary>The model's name and the version number.</summary>
     [Id(0)]
     public required ModelVersionId Id { get; init; }
 
@@ -33,11 +33,11 @@ public sealed record ModelVersionSnapshot
     [Id(6)]
     public Training.PromotionDecision? Promotion { get; init; }
 
-    /// <summary>When it was registered.</summary>
+    /// <summary>When the model version was registered.</summary>
     [Id(7)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The caller who made the request.</summary>
+    /// <summary>The caller who registered the model version.</summary>
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
@@ -45,7 +45,10 @@ public sealed record ModelVersionSnapshot
     [Id(9)]
     public string? Pipeline { get; init; }
 
-    /// <summary>The golden sample: inputs with the trained model's own outputs, which a silo verifies before serving the version. Imported versions have none.</summary>
+    /// <summary>
+    /// An artifact with sample inputs and the trained model's predictions for them. Before serving the version, a silo verifies that the
+    /// ONNX file reproduces the sample's predictions. Null for imported versions.
+    /// </summary>
     [Id(10)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
@@ -53,7 +56,10 @@ public sealed record ModelVersionSnapshot
     [Id(11)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>For an imported version: the reason, found at registration, why its requests cannot be batched; empty if they can. Null if this was not checked at registration; each silo then checks on load.</summary>
+    /// <summary>
+    /// The reason why requests to an imported model version cannot be batched, or an empty string if batching is possible. Null if batching
+    /// was not checked at registration, in which case each silo checks when it loads the version.
+    /// </summary>
     [Id(12)]
     public string? Unbatched { get; init; }
 

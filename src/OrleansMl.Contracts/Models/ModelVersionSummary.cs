@@ -3,10 +3,10 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A model version's summary in the catalogue, serialized with <see cref="ContractsJson"/>.</summary>
 public sealed record ModelVersionSummary
 {
-    /// <summary>Name and version.</summary>
+    /// <summary>The model's name and the version number.</summary>
     public required ModelVersionId Id { get; init; }
 
-    /// <summary><c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>.</summary>
+    /// <summary>The model's prediction task: <c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>.</summary>
     public required string Task { get; init; }
 
     /// <summary>The dataset version that the model was trained on.</summary>
@@ -15,22 +15,25 @@ public sealed record ModelVersionSummary
     /// <summary>The training run that produced the version.</summary>
     public Training.TrainingRunId? Run { get; init; }
 
-    /// <summary>For an import: where the file came from; at most 500 characters.</summary>
+    /// <summary>The origin of the model file, if the version was imported. The string has at most 500 characters.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The split that <see cref="Metrics"/> were measured on: test, else validation, else train; null without scores.</summary>
+    /// <summary>
+    /// The data split on which <see cref="Metrics"/> were measured, or null if the version has no scores. The test split is preferred,
+    /// followed by the validation split and then the training split.
+    /// </summary>
     public string? Split { get; init; }
 
-    /// <summary>Scores by name, for example <c>accuracy</c>; at most 16.</summary>
+    /// <summary>Up to 16 evaluation scores, keyed by metric name, such as <c>accuracy</c>.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>Whether the version received the alias at registration; null if there were no promotion rules.</summary>
+    /// <summary>Whether the version was promoted to an alias when it was registered; null if there were no promotion rules.</summary>
     public bool? Promoted { get; init; }
 
-    /// <summary>When it was registered.</summary>
+    /// <summary>When the model version was registered.</summary>
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The caller who made the request.</summary>
+    /// <summary>The caller who registered the model version.</summary>
     public string RegisteredBy { get; init; } = "";
 }

@@ -12,12 +12,15 @@ public sealed record PromotedVersion
     /// <summary>Whether the alias now points to the version.</summary>
     public required bool IsPromoted { get; init; }
 
-    /// <summary>The reason for the decision, with the metrics.</summary>
+    /// <summary>The reason for the promotion decision, including the metrics on which the decision is based.</summary>
     public required string Reason { get; init; }
 
-    /// <summary>The comparison with the previous version; null if none was made.</summary>
+    /// <summary>The comparison with the version that previously had the alias; null if no comparison was made.</summary>
     public ModelComparison? Comparison { get; init; }
 
-    /// <summary>Whether the decision is reproducible for the same versions and rows.</summary>
+    /// <summary>
+    /// Whether the version was rejected because of its scores in the comparison. A rejection based on scores is reproducible for the same
+    /// versions and rows, so an identical task can reuse the decision.
+    /// </summary>
     public bool IsLasting { get; init; }
 }

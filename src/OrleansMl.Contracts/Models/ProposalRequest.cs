@@ -6,6 +6,9 @@ public sealed record ProposalRequest
     /// <summary>The reason for the proposal or decision.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>For an approval: whether to leave the alias in place, so that a canary or a flow can move it.</summary>
+    /// <summary>
+    /// Whether approving the version leaves the alias <c>champion</c> unchanged, so that a canary rollout or a flow can move the alias
+    /// later.
+    /// </summary>
     public bool KeepsAlias { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>The rules for approving which version of a model is served.</summary>
+/// <summary>The rules that determine whether a model's versions need approval before they are served, and who may approve them.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ReviewRules")]
 public sealed record ReviewRules
@@ -9,7 +9,10 @@ public sealed record ReviewRules
     [Id(0)]
     public bool IsRequired { get; init; }
 
-    /// <summary>The only caller who may approve; if empty, anyone who may change what is served can approve.</summary>
+    /// <summary>
+    /// The name of the only caller who may approve versions. If the name is empty, any caller with permission to change the served version
+    /// may approve.
+    /// </summary>
     [Id(1)]
     public string Owner { get; init; } = "";
 }

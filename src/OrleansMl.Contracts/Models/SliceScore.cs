@@ -6,47 +6,66 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>A model's scores on a slice of rows, compared with another model's scores on the same rows.</summary>
 public sealed record SliceScore
 {
-    /// <summary>The slice; <c>all</c> for all rows.</summary>
+    /// <summary>The name of the data slice, or <c>all</c> if the scores cover all rows.</summary>
     public required string Slice { get; init; }
 
-    /// <summary>The output, for a model with several outputs; otherwise null.</summary>
+    /// <summary>The name of the model output that was scored; null if the model has only one output.</summary>
     public string? Output { get; init; }
 
     /// <summary>The number of rows.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>The model's metrics. <c>brier</c> is summed over classes (0 to 2), so for two classes it is twice a model report's. <c>calibrationError</c> uses the predicted class's probability.</summary>
+    /// <summary>
+    /// The model's metrics on the slice. The Brier score (<c>brier</c>) is summed over the classes, so it ranges from 0 to 2. For two
+    /// classes, <c>brier</c> is therefore twice the Brier score that a model report shows. The metric <c>calibrationError</c> is computed
+    /// from the probability of the predicted class.
+    /// </summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The class that precision, recall, F1 and PR AUC refer to; null unless they were computed for two classes.</summary>
+    /// <summary>The class that precision, recall, F1 and PR AUC refer to. Null unless these metrics were computed for an output with two classes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PositiveClass { get; init; }
 
-    /// <summary>The other model's metrics.</summary>
+    /// <summary>The metrics of the reference model, which is the model being compared against.</summary>
     public IReadOnlyDictionary<string, double> Against { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The metrics of a constant baseline prediction, such as the most frequent training class, on these rows; empty for a version that has no stored baseline.</summary>
+    /// <summary>
+    /// The metrics of a baseline that always predicts the same value, such as the most frequent training class. Empty if the model version
+    /// has no stored baseline.
+    /// </summary>
     public IReadOnlyDictionary<string, double> Baseline
     {
         get => field ?? ReadOnlyDictionary<string, double>.Empty;
         init;
     }
 
-    /// <summary>The reduction in mean loss per row relative to the other model: log loss for classes, squared error for numbers, pinball loss for a quantile. Null if there is no other model.</summary>
+    /// <summary>
+    /// The amount by which the model's mean loss per row is lower than the reference model's. The loss is log loss for classification,
+    /// squared error for regression and pinball loss for quantile regression. Null if there is no reference model to compare with.
+    /// </summary>
     public double? Gain { get; init; }
 
     /// <summary>The half-width of the 95% confidence interval of <see cref="Gain"/>. A gain larger than this half-width is statistically significant.</summary>
     public double? Noise { get; init; }
 
-    /// <summary>The two-sided p-value of <see cref="Gain"/>, not corrected for multiple comparisons; null if there is no <see cref="Noise"/>.</summary>
+    /// <summary>
+    /// The two-sided p-value of <see cref="Gain"/>, not corrected for multiple comparisons. Null if the gain has no confidence interval
+    /// (<see cref="Noise"/> is null).
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? PValue { get; init; }
 
-    /// <summary>Whether the model is significantly better: the gain's confidence interval lies above zero.</summary>
+    /// <summary>
+    /// Whether the model is significantly better than the reference model, which means that the confidence interval of <see cref="Gain"/>
+    /// lies above zero.
+    /// </summary>
     public bool IsBetter => Gain > Noise;
 
-    /// <summary>Whether the model is significantly worse: the gain's confidence interval lies below zero.</summary>
+    /// <summary>
+    /// Whether the model is significantly worse than the reference model, which means that the confidence interval of <see cref="Gain"/>
+    /// lies below zero.
+    /// </summary>
     public bool IsWorse => -Gain > Noise;
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>A proposal to give a version the alias <c>champion</c>, and the decision on it.</summary>
+/// <summary>A proposal to give a version the alias <c>champion</c>, with the decision to approve or decline the proposal.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionProposal")]
 public sealed record VersionProposal
@@ -21,7 +21,7 @@ public sealed record VersionProposal
     [Id(3)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>Whether the proposal was approved; null while it is pending.</summary>
+    /// <summary>Whether the proposal was approved; null while the proposal is pending.</summary>
     [Id(4)]
     public bool? IsApproved { get; init; }
 

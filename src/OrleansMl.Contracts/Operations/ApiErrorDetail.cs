@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Operations;
 [Alias("oml.ApiErrorDetail")]
 public sealed record ApiErrorDetail
 {
-    /// <summary>The 1-based line; 0 if the error has no location.</summary>
+    /// <summary>The error's line number, starting at 1, or 0 if the error has no location.</summary>
     [Id(0)]
     public int Line { get; init; }
 
-    /// <summary>The 1-based column; 0 if the error has no location.</summary>
+    /// <summary>The error's column number, starting at 1, or 0 if the error has no location.</summary>
     [Id(1)]
     public int Column { get; init; }
 

@@ -8,7 +8,7 @@ public sealed record CatalogItem
     /// <summary>The resource's name or id.</summary>
     public required string Key { get; init; }
 
-    /// <summary>The resource's phase or state; empty if it has none.</summary>
+    /// <summary>The resource's phase or state; empty if this kind of resource has no state.</summary>
     public string Status { get; init; } = "";
 
     /// <summary>When the resource was created.</summary>

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>A page of a list, newest first.</summary>
+/// <summary>One page of a list of resources, newest first.</summary>
 public sealed record CatalogPage
 {
     /// <summary>The items on this page.</summary>
     public required IReadOnlyList<CatalogItem> Items { get; init; }
 
-    /// <summary>The number of items skipped.</summary>
+    /// <summary>The number of items in the list that precede this page.</summary>
     public int Offset { get; init; }
 
     /// <summary>The maximum number of items per page.</summary>

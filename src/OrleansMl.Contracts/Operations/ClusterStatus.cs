@@ -17,11 +17,11 @@ public sealed record ClusterStatus
     [Id(2)]
     public required IReadOnlyList<SiloSnapshot> Silos { get; init; }
 
-    /// <summary>Slots and queue.</summary>
+    /// <summary>The cluster's compute slots and the queue of tasks that are waiting for a slot.</summary>
     [Id(3)]
     public required Training.TrainingPoolSnapshot Pool { get; init; }
 
-    /// <summary>Runs by phase.</summary>
+    /// <summary>The number of training runs in each phase.</summary>
     [Id(4)]
     public required IReadOnlyDictionary<string, long> Runs { get; init; }
 

@@ -2,19 +2,22 @@ using System.Globalization;
 
 namespace OrleansMl.Contracts.Operations;
 
-/// <summary>Logarithmically spaced bucket bounds for duration histograms, so that percentiles have the same relative accuracy for microseconds and minutes.</summary>
+/// <summary>
+/// Logarithmically spaced bucket bounds for histograms of durations. Logarithmic spacing gives percentiles the same relative accuracy
+/// whether the durations are microseconds or minutes.
+/// </summary>
 public static class DurationBuckets
 {
     /// <summary>
-    /// The default number of buckets per factor of ten. With this many buckets, estimated percentiles are off by at most 5%, even if all
-    /// durations are equal.
+    /// The default number of histogram buckets for each tenfold increase in duration. With the default, estimated percentiles are off by at
+    /// most 5%, even in the worst case where all durations are equal.
     /// </summary>
     public const int PerDecade = 50;
 
-    /// <summary>Returns the bounds between two powers of ten, both inclusive.</summary>
-    /// <param name="shortest">The exponent of the smallest bound: −6 is a microsecond if the unit is seconds.</param>
-    /// <param name="longest">The exponent of the largest bound.</param>
-    /// <param name="perDecade">The number of bounds per factor of ten.</param>
+    /// <summary>Returns the histogram bucket bounds from one power of ten to another, including both ends.</summary>
+    /// <param name="shortest">The base-10 exponent of the smallest bound. For example, −6 means one microsecond if durations are in seconds.</param>
+    /// <param name="longest">The base-10 exponent of the largest bound.</param>
+    /// <param name="perDecade">The number of bucket bounds for each tenfold increase in duration.</param>
     public static double[] Between(int shortest, int longest, int perDecade = PerDecade)
     {
         var bounds = new double[(longest - shortest) * perDecade + 1];

@@ -9,15 +9,18 @@ public sealed record SiloSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Its Orleans address.</summary>
+    /// <summary>The silo's Orleans address.</summary>
     [Id(1)]
     public required string Address { get; init; }
 
-    /// <summary>The Orleans membership status, for example Active. A departed silo is Left if it stopped deliberately, or Dead if other silos declared it dead.</summary>
+    /// <summary>
+    /// The silo's Orleans membership status, such as <c>Active</c>. The status is <c>Left</c> if the silo shut down deliberately, and
+    /// <c>Dead</c> if other silos declared it dead.
+    /// </summary>
     [Id(2)]
     public required string Status { get; init; }
 
-    /// <summary><c>gateway</c>, <c>serve</c>, <c>train</c>.</summary>
+    /// <summary>The silo's roles, which can include <c>gateway</c>, <c>serve</c> and <c>train</c>.</summary>
     [Id(3)]
     public IReadOnlyList<string> Roles { get; init; } = [];
 
@@ -29,7 +32,7 @@ public sealed record SiloSnapshot
     [Id(5)]
     public long MemoryBytes { get; init; }
 
-    /// <summary>Its labels.</summary>
+    /// <summary>The silo's labels, as key-value pairs that a task can require.</summary>
     [Id(6)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
@@ -38,7 +41,10 @@ public sealed record SiloSnapshot
     [Id(7)]
     public string? GatewayUrl { get; init; }
 
-    /// <summary>The software version, with the abbreviated commit hash if known. Null if the silo has departed or runs release 0.1.0, which does not report it.</summary>
+    /// <summary>
+    /// The silo's software version, with the abbreviated commit hash if known. Null if the silo has left the cluster, or runs release
+    /// 0.1.0, which does not report its version.
+    /// </summary>
     [Id(8)]
     public string? Version { get; init; }
 }

@@ -3,15 +3,21 @@ namespace OrleansMl.Contracts.Reports;
 /// <summary>How a chart draws its series.</summary>
 public enum ChartKind
 {
-    /// <summary>A line through each series' points. Without X values, the points are at the chart's categories.</summary>
+    /// <summary>
+    /// A line chart, with one line through the points of each series. If a series has no X values, its points are placed at the chart's
+    /// categories.
+    /// </summary>
     Line = 0,
 
-    /// <summary>One bar per category and series, whose length is the Y value.</summary>
+    /// <summary>A bar chart with one bar for each category and series. The bar's length is the Y value.</summary>
     Bar = 1,
 
-    /// <summary>A dot per point. If the chart has categories, they label the Y values 0, 1, 2 and so on.</summary>
+    /// <summary>
+    /// A scatter plot with one dot per point. If the chart has categories, the category names label the Y axis at positions 0, 1, 2 and so
+    /// on.
+    /// </summary>
     Scatter = 2,
 
-    /// <summary>A grid with one row per series and one column per category, colored by the Y values.</summary>
+    /// <summary>A heat map with one row per series and one column per category. Each cell is colored by its Y value.</summary>
     HeatMap = 3,
 }

@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>The latest short and the latest full report of a model version, keyed by its id (<c>churn@7</c>). To compute one, submit a task of the kind <c>report</c>.</summary>
+/// <summary>
+/// Stores the latest short report and the latest full report of a model version. The grain's key is the version's id, such as
+/// <c>churn@7</c>. To compute a report, submit a task of the kind <c>report</c>.
+/// </summary>
 [Alias("oml.IModelReportGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]
@@ -13,9 +16,9 @@ public interface IModelReportGrain : IGrainWithStringKey
     [Alias("List")]
     Task<IReadOnlyList<ReportSummary>> ListAsync(CancellationToken cancellationToken);
 
-    /// <summary>Stores a report whose file is in the artifact store; durable when this returns.</summary>
+    /// <summary>Records a report whose file is already in the artifact store. The record is durable when the call returns.</summary>
     /// <param name="report">The report.</param>
-    /// <param name="replace">True to replace a stored report of the same kind (short or full); false to keep the stored report.</param>
+    /// <param name="replace">Whether to replace an existing report of the same kind (short or full). If false, the existing report is kept.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NotFoundException">The version was deleted.</exception>
     [Alias("Store")]

@@ -1,23 +1,27 @@
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>One metric in the reports of two versions.</summary>
+/// <summary>The values of one metric in the reports of two model versions.</summary>
 public sealed record MetricChange
 {
-    /// <summary>The full name, such as <c>robustness.pgd_accuracy</c>.</summary>
+    /// <summary>The metric's full name, including its report section, such as <c>robustness.pgd_accuracy</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The metric of the version; null if its report lacks it.</summary>
+    /// <summary>The metric of the model version being evaluated; null if that version's report does not contain the metric.</summary>
     public ReportMetric? Model { get; init; }
 
-    /// <summary>The metric of the version that it is compared with; null if its report lacks it.</summary>
+    /// <summary>
+    /// The metric of the reference version, which is the version being compared against. Null if the reference version's report does not
+    /// contain the metric.
+    /// </summary>
     public ReportMetric? Against { get; init; }
 
-    /// <summary>The version's value minus the other's; null unless both have the metric.</summary>
+    /// <summary>The evaluated version's metric value minus the reference version's value; null unless both reports contain the metric.</summary>
     public double? Difference => Model?.Value - Against?.Value;
 
     /// <summary>
-    /// <c>better</c> or <c>worse</c> if the two 95% intervals do not overlap, and <c>within noise</c> if they do. Null for a metric
-    /// without intervals or without a preferred direction.
+    /// The result of comparing the metric between the two model versions: <c>better</c>, <c>worse</c> or <c>within noise</c>. The result is
+    /// <c>within noise</c> if the two 95% confidence intervals overlap. Null if the metric has no confidence intervals, or if neither
+    /// higher nor lower values are better.
     /// </summary>
     public string? Verdict
     {

@@ -19,7 +19,10 @@ public sealed record ModelReport
     /// <summary>The dataset version whose rows were evaluated; null if no rows were available.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>The dataset version with the training rows, if that is not <see cref="Dataset"/>; otherwise null.</summary>
+    /// <summary>
+    /// The dataset version that contains the model's training rows. Null unless the training rows come from a different dataset version
+    /// than the evaluated rows (<see cref="Dataset"/>).
+    /// </summary>
     public DatasetVersionId? TrainingDataset { get; init; }
 
     /// <summary>The evaluated split: <c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>; null if no rows were available.</summary>
@@ -28,13 +31,16 @@ public sealed record ModelReport
     /// <summary>The number of evaluated rows.</summary>
     public int Rows { get; init; }
 
-    /// <summary>True if the evaluated rows were held out from training. Null if that is unknown, for example for an imported model.</summary>
+    /// <summary>
+    /// True if the evaluated rows were held out from training. Null if the model's training rows are unknown, as they are for an imported
+    /// model.
+    /// </summary>
     public bool? IsHeldOut { get; init; }
 
-    /// <summary>One sentence on the evaluated rows, such as <c>Evaluated on 400 held-out test rows of churn@1.</c></summary>
+    /// <summary>One sentence that describes the evaluated rows, such as <c>Evaluated on 400 held-out test rows of churn@1.</c></summary>
     public string Basis { get; init; } = "";
 
-    /// <summary>The seed of all sampling.</summary>
+    /// <summary>The random seed used for all sampling in the report.</summary>
     public long Seed { get; init; }
 
     /// <summary>When the report was computed.</summary>
@@ -49,7 +55,7 @@ public sealed record ModelReport
     /// <summary>The sections, in reading order.</summary>
     public IReadOnlyList<ReportSection> Sections { get; init; } = [];
 
-    /// <summary>Returns the metrics of all sections by their full names, such as <c>robustness.pgd_accuracy</c>.</summary>
+    /// <summary>Returns the metrics of all report sections, keyed by full name, such as <c>robustness.pgd_accuracy</c>.</summary>
     public IReadOnlyDictionary<string, ReportMetric> GetMetrics() =>
         Sections
             .SelectMany(section => section.Metrics, (section, metric) => (section, metric))

@@ -3,17 +3,17 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>A table cell: a number, a string or empty. In JSON it is a number, a string or null.</summary>
-/// <param name="Number">The number; null if the cell holds none.</param>
-/// <param name="Text">The string; null if the cell holds none.</param>
+/// <summary>A cell of a report table, which contains a number, a string or nothing. In JSON, the cell is written as a number, a string or null.</summary>
+/// <param name="Number">The cell's numeric value; null if the cell does not contain a number.</param>
+/// <param name="Text">The cell's string value; null if the cell does not contain a string.</param>
 [JsonConverter(typeof(ReportCellConverter))]
 public readonly record struct ReportCell(double? Number, string? Text)
 {
-    /// <summary>Creates a cell with a number; NaN and infinity give an empty cell.</summary>
+    /// <summary>Creates a cell that contains a number. NaN and infinity produce an empty cell.</summary>
     public static implicit operator ReportCell(double number) =>
         new(double.IsFinite(number) ? number : null, null);
 
-    /// <summary>Creates a cell with a string; null gives an empty cell.</summary>
+    /// <summary>Creates a cell that contains a string. A null string produces an empty cell.</summary>
     public static implicit operator ReportCell(string? text) => new(null, text);
 
     /// <summary>Formats the cell. Numbers of 1,000 or more are rounded to integers. Smaller numbers have up to four significant digits.</summary>

@@ -5,25 +5,25 @@ namespace OrleansMl.Contracts.Reports;
 /// <summary>The reports of two model versions, side by side.</summary>
 public sealed record ReportComparison
 {
-    /// <summary>The version.</summary>
+    /// <summary>The model version that is being evaluated.</summary>
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>The version that it is compared with.</summary>
+    /// <summary>The model version that <see cref="Model"/> is compared with.</summary>
     public required ModelVersionId Against { get; init; }
 
-    /// <summary>The metrics of either report.</summary>
+    /// <summary>A comparison of each metric that appears in at least one of the two reports.</summary>
     public required IReadOnlyList<MetricChange> Metrics { get; init; }
 
-    /// <summary>The kinds of findings that only <see cref="Model"/> has.</summary>
+    /// <summary>The kinds of findings that appear in the report of <see cref="Model"/> but not in the report of <see cref="Against"/>.</summary>
     public required IReadOnlyList<ReportFinding> NewFindings { get; init; }
 
-    /// <summary>The kinds of findings that only <see cref="Against"/> has.</summary>
+    /// <summary>The kinds of findings that appear in the report of <see cref="Against"/> but not in the report of <see cref="Model"/>.</summary>
     public required IReadOnlyList<ReportFinding> ResolvedFindings { get; init; }
 
     /// <summary>The reasons why the reports are not directly comparable, one sentence each.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
-    /// <summary>Compares a report with another.</summary>
+    /// <summary>Compares the reports of two model versions.</summary>
     public static ReportComparison Of(ModelReport report, ModelReport against)
     {
         ArgumentNullException.ThrowIfNull(report);

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>A problem that a report found, with its evidence and its fix.</summary>
+/// <summary>A problem that a model report detected, with the evidence and a suggested fix.</summary>
 public sealed record ReportFinding
 {
     /// <summary>The kind of finding, in snake case, such as <c>weak_slice</c>.</summary>
@@ -9,15 +9,15 @@ public sealed record ReportFinding
     /// <summary>The severity.</summary>
     public required FindingSeverity Severity { get; init; }
 
-    /// <summary>The problem, in one sentence.</summary>
+    /// <summary>A one-sentence description of the problem.</summary>
     public required string Message { get; init; }
 
-    /// <summary>The measurement behind it, such as <c>accuracy 0.61 against 0.84 overall</c>.</summary>
+    /// <summary>The measurement that supports the finding, such as <c>accuracy 0.61 against 0.84 overall</c>.</summary>
     public required string Figure { get; init; }
 
-    /// <summary>What to change, in one sentence.</summary>
+    /// <summary>One sentence of advice on how to fix the problem.</summary>
     public required string Advice { get; init; }
 
-    /// <summary>The name of the section that found it; empty for a finding about the whole report.</summary>
+    /// <summary>The name of the report section that produced the finding; empty if the finding concerns the whole report.</summary>
     public string Section { get; init; } = "";
 }

@@ -12,9 +12,9 @@ public sealed record ReportImage
     /// <summary>The width in pixels.</summary>
     public required int Width { get; init; }
 
-    /// <summary>1 for grayscale, 3 for RGB or 4 for RGBA.</summary>
+    /// <summary>The number of color channels: 1 for grayscale, 3 for RGB or 4 for RGBA.</summary>
     public required int Channels { get; init; }
 
-    /// <summary>The bytes in height, width, channels order; base64 in JSON.</summary>
+    /// <summary>The image's pixel values in height × width × channels (HWC) layout. In JSON, the bytes are encoded as Base64.</summary>
     public required ReadOnlyMemory<byte> Pixels { get; init; }
 }

@@ -2,21 +2,21 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>A number that promotion rules can test and that is compared between versions.</summary>
+/// <summary>A metric in a model report. Report metrics can be used in promotion rules and compared between model versions.</summary>
 public sealed record ReportMetric
 {
-    /// <summary>The name within its section, in snake case, such as <c>pgd_accuracy</c>.</summary>
+    /// <summary>The metric's name within its report section, in snake_case, such as <c>pgd_accuracy</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The value, which is finite.</summary>
+    /// <summary>The metric's value, which is always a finite number.</summary>
     public required double Value { get; init; }
 
-    /// <summary>A description with the settings that the value depends on, such as <c>Accuracy under PGD at ε = 0.1</c>.</summary>
+    /// <summary>A description of the metric, including the settings that affect its value, such as <c>Accuracy under PGD at ε = 0.1</c>.</summary>
     public required string Title { get; init; }
 
-    /// <summary>The 95% confidence interval; null if none was computed.</summary>
+    /// <summary>The metric's 95% confidence interval; null if no interval was computed.</summary>
     public ConfidenceInterval? Interval { get; init; }
 
-    /// <summary>Whether higher values are better; null if the metric has no preferred direction.</summary>
+    /// <summary>Whether higher values of the metric are better; null if neither higher nor lower values are better.</summary>
     public bool? HigherIsBetter { get; init; }
 }

@@ -1,9 +1,12 @@
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>One subject of a model report. Its findings are listed in <see cref="ModelReport.Findings"/>.</summary>
+/// <summary>
+/// A section of a model report, covering one topic such as robustness. The section's findings are listed in
+/// <see cref="ModelReport.Findings"/>.
+/// </summary>
 public sealed record ReportSection
 {
-    /// <summary>The prefix of its metrics in promotion rules, such as <c>robustness</c>.</summary>
+    /// <summary>The section's name, such as <c>robustness</c>. Promotion rules use this name as the prefix of the section's metrics.</summary>
     public required string Name { get; init; }
 
     /// <summary>The heading.</summary>
@@ -15,7 +18,10 @@ public sealed record ReportSection
     /// <summary>The tables.</summary>
     public IReadOnlyList<ReportTable> Tables { get; init; } = [];
 
-    /// <summary>Per-row values behind the results, such as SHAP values and losses. They are exported, not displayed.</summary>
+    /// <summary>
+    /// Tables of the per-row values from which the section's results were computed, such as SHAP values and losses. The per-row tables can
+    /// be exported but are not displayed.
+    /// </summary>
     public IReadOnlyList<ReportTable> Data { get; init; } = [];
 
     /// <summary>The charts.</summary>
@@ -24,9 +30,12 @@ public sealed record ReportSection
     /// <summary>The groups of images.</summary>
     public IReadOnlyList<ReportGallery> Galleries { get; init; } = [];
 
-    /// <summary>Notes on the method, and on what was skipped and why, one sentence each.</summary>
+    /// <summary>Notes that describe the section's method and explain any skipped analysis. Each note is one sentence.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The error that ended the section early; null if it is complete. Results from before the error are kept.</summary>
+    /// <summary>
+    /// The error that interrupted the computation of this section; null if the section is complete. Results computed before the error are
+    /// kept.
+    /// </summary>
     public string? Error { get; init; }
 }

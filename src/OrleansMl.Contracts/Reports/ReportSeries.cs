@@ -1,9 +1,12 @@
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>One series of a chart. Every list is empty or as long as <see cref="Y"/>; a point with NaN is not drawn.</summary>
+/// <summary>
+/// One data series of a chart. Each list in the series is either empty or has the same length as <see cref="Y"/>. Points with a NaN value
+/// are not drawn.
+/// </summary>
 public sealed record ReportSeries
 {
-    /// <summary>The legend entry; in a heat map, the row's label.</summary>
+    /// <summary>The name of the series, as shown in the chart's legend. In a heat map, the name labels the series' row.</summary>
     public required string Name { get; init; }
 
     /// <summary>The X values; empty if the points belong to the chart's categories.</summary>
@@ -12,13 +15,16 @@ public sealed record ReportSeries
     /// <summary>The Y values.</summary>
     public required IReadOnlyList<double> Y { get; init; }
 
-    /// <summary>The lower bounds of the Y values' intervals.</summary>
+    /// <summary>The lower bound of the interval around each Y value.</summary>
     public IReadOnlyList<double> Low { get; init; } = [];
 
-    /// <summary>The upper bounds of the Y values' intervals.</summary>
+    /// <summary>The upper bound of the interval around each Y value.</summary>
     public IReadOnlyList<double> High { get; init; } = [];
 
-    /// <summary>In a scatter chart: each point's color, from 0 (low) to 1 (high), or NaN for none.</summary>
+    /// <summary>
+    /// The position of each point of a scatter plot on the color scale, from 0 (low) to 1 (high). NaN means that the point has no color
+    /// value.
+    /// </summary>
     public IReadOnlyList<double> Color { get; init; } = [];
 
     /// <summary>Whether the series is a dashed reference line, such as the diagonal of a ROC curve.</summary>

@@ -4,7 +4,10 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Reports;
 
-/// <summary>The metrics and location of a stored report, without any rows. It is also the result of a <c>report</c> task.</summary>
+/// <summary>
+/// A summary of a stored model report, with the report's metrics and artifact ID but no data rows. A <c>report</c> task returns this
+/// summary as its result.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ReportSummary")]
 public sealed record ReportSummary
@@ -13,11 +16,11 @@ public sealed record ReportSummary
     [Id(0)]
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>Whether it is the full report.</summary>
+    /// <summary>Whether the stored report is the full report rather than the short one.</summary>
     [Id(1)]
     public required bool IsFull { get; init; }
 
-    /// <summary>The <see cref="ModelReport"/> as JSON.</summary>
+    /// <summary>The ID of the artifact that contains the <see cref="ModelReport"/> as JSON.</summary>
     [Id(2)]
     public required ArtifactId Artifact { get; init; }
 
@@ -25,11 +28,11 @@ public sealed record ReportSummary
     [Id(3)]
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>See <see cref="ModelReport.IsHeldOut"/>.</summary>
+    /// <summary>True if the evaluated rows were held out from training, or null if unknown; see <see cref="ModelReport.IsHeldOut"/>.</summary>
     [Id(4)]
     public bool? IsHeldOut { get; init; }
 
-    /// <summary>The metrics, by section and then by name.</summary>
+    /// <summary>The report's metrics, keyed first by section name and then by metric name.</summary>
     [Id(5)]
     public required IReadOnlyDictionary<
         string,
@@ -56,16 +59,19 @@ public sealed record ReportSummary
     [Id(10)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The description of each metric, by its full name.</summary>
+    /// <summary>The description of each metric, keyed by the metric's full name.</summary>
     [Id(11)]
     public IReadOnlyDictionary<string, string> Titles { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>See <see cref="ModelReport.TrainingDataset"/>.</summary>
+    /// <summary>
+    /// The dataset version that contains the training rows, if it differs from the evaluated dataset version; see
+    /// <see cref="ModelReport.TrainingDataset"/>.
+    /// </summary>
     [Id(12)]
     public DatasetVersionId? TrainingDataset { get; init; }
 
-    /// <summary>See <see cref="ModelReport.Split"/>.</summary>
+    /// <summary>The data split that was evaluated; see <see cref="ModelReport.Split"/>.</summary>
     [Id(13)]
     public string? Split { get; init; }
 }

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A client's grain call was denied because its token is missing, invalid or does not permit the call. The call had no effect.</summary>
+/// <summary>
+/// A client's grain call was denied because the client's token is missing, is invalid or does not permit the call. The denied call had no
+/// effect.
+/// </summary>
 [GenerateSerializer]
 [Alias("oml.AccessRefusedException")]
 public sealed class AccessRefusedException : Exception

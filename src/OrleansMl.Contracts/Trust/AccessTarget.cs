@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>How an operation's project is determined.</summary>
+/// <summary>Specifies how the access check determines which project an operation concerns.</summary>
 public enum AccessTarget
 {
     /// <summary>
@@ -16,6 +16,6 @@ public enum AccessTarget
     /// <summary>The operation itself checks the caller's access to each resource that its arguments name.</summary>
     Checked,
 
-    /// <summary>The result is filtered to the resources that the caller may read.</summary>
+    /// <summary>The operation returns only the resources that the caller may read.</summary>
     Filtered,
 }

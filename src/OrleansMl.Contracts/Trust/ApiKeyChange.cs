@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Serving.Limits;
 
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>An API key change, as sent from the gateway to the cluster. The gateway sends only the digest of the key's secret.</summary>
+/// <summary>An API key change, as sent from the gateway to the cluster. The gateway sends only a hash of the key's secret, never the secret itself.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyChange")]
 public sealed record ApiKeyChange
 {
-    /// <summary>An idempotency key chosen by the caller: a repeated request with the same value has no further effect.</summary>
+    /// <summary>An idempotency key chosen by the caller. A repeated request with the same idempotency key has no further effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -15,27 +15,27 @@ public sealed record ApiKeyChange
     [Id(1)]
     public required string Id { get; init; }
 
-    /// <summary>The SHA-256 of the new key string; empty for a revocation.</summary>
+    /// <summary>The SHA-256 hash of the complete new API key; empty if the change revokes a key.</summary>
     [Id(2)]
     public string Digest { get; init; } = "";
 
-    /// <summary>For a new key: its name.</summary>
+    /// <summary>The name of the API key to create.</summary>
     [Id(3)]
     public string Name { get; init; } = "";
 
-    /// <summary>For a new key: its roles.</summary>
+    /// <summary>The roles of the API key to create.</summary>
     [Id(4)]
     public IReadOnlyList<AccessRole> Roles { get; init; } = [];
 
-    /// <summary>For a new key: its models.</summary>
+    /// <summary>The models that the new API key may access.</summary>
     [Id(5)]
     public IReadOnlyList<string> Models { get; init; } = [];
 
-    /// <summary>For a new key: when it expires.</summary>
+    /// <summary>The time at which the new API key expires.</summary>
     [Id(6)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>For a rotation: how long the old secret remains valid.</summary>
+    /// <summary>How long the old secret remains valid after the API key is rotated.</summary>
     [Id(7)]
     public TimeSpan Grace { get; init; }
 
@@ -43,11 +43,11 @@ public sealed record ApiKeyChange
     [Id(8)]
     public string By { get; init; } = "";
 
-    /// <summary>For a new key or a change of limits: the usage limits; null uses the cluster's default.</summary>
+    /// <summary>The usage limits to set when an API key is created or its limits are changed. If null, the cluster's default limits apply.</summary>
     [Id(9)]
     public LimitPolicy? Limits { get; init; }
 
-    /// <summary>For a new key: its roles by project.</summary>
+    /// <summary>The new API key's roles in each project.</summary>
     [Id(10)]
     public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

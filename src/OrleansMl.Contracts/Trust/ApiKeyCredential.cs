@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A key with the digests of its secrets, which only silos see.</summary>
+/// <summary>An API key's metadata together with the hashes of its secrets. Only silos can read the hashes.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyCredential")]
 public sealed record ApiKeyCredential
@@ -9,11 +9,14 @@ public sealed record ApiKeyCredential
     [Id(0)]
     public required ApiKeySnapshot Key { get; init; }
 
-    /// <summary>The SHA-256 of the full key string, 64 lower-case hexadecimal digits.</summary>
+    /// <summary>The SHA-256 hash of the complete API key, as 64 lower-case hexadecimal digits.</summary>
     [Id(1)]
     public required string Digest { get; init; }
 
-    /// <summary>The digest of the previous secret, which is accepted until <see cref="ApiKeySnapshot.PreviousUntil"/>.</summary>
+    /// <summary>
+    /// The hash of the secret that the API key had before its last rotation. The previous secret is accepted until
+    /// <see cref="ApiKeySnapshot.PreviousUntil"/>.
+    /// </summary>
     [Id(2)]
     public string? PreviousDigest { get; init; }
 }

@@ -9,7 +9,10 @@ public sealed record ApiKeyOutcome
     [Id(0)]
     public required ApiKeySnapshot Key { get; init; }
 
-    /// <summary>Whether an earlier call with the same command id already made the change and returned the secret.</summary>
+    /// <summary>
+    /// Whether this call repeated an earlier call with the same command id. If true, the earlier call already made the change and returned
+    /// the secret.
+    /// </summary>
     [Id(1)]
     public bool Repeated { get; init; }
 
@@ -18,8 +21,9 @@ public sealed record ApiKeyOutcome
     public IReadOnlyList<string> Confirmed { get; init; } = [];
 
     /// <summary>
-    /// The silos that did not confirm the change in time. These silos apply the change when they next reload the API keys. A silo that
-    /// cannot reload the keys for <c>KeyRing:StaleSeconds</c> rejects all stored API keys.
+    /// The silos that did not confirm the change in time. A silo that missed the change applies it when the silo next reloads the API keys.
+    /// If a silo cannot reload the keys for <c>KeyRing:StaleSeconds</c> seconds, the silo rejects all stored API keys, because its copy may
+    /// be outdated.
     /// </summary>
     [Id(3)]
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];

@@ -8,19 +8,25 @@ public sealed record ApiKeyResponse
     /// <summary>The key.</summary>
     public required ApiKeySnapshot Key { get; init; }
 
-    /// <summary>The full key string, shown only once; null for a revocation or a repeated command.</summary>
+    /// <summary>
+    /// The complete API key including its secret, which is returned only once. Null if the request revoked the key or repeated an earlier
+    /// request.
+    /// </summary>
     public string? Secret { get; init; }
 
     /// <summary>The silos that have confirmed and applied the change.</summary>
     public IReadOnlyList<string> Confirmed { get; init; } = [];
 
-    /// <summary>The silos that have not confirmed the change; see <see cref="WithinSeconds"/>.</summary>
+    /// <summary>
+    /// The silos that have not confirmed the API key change. The change takes effect on these silos within the time given by
+    /// <see cref="WithinSeconds"/>.
+    /// </summary>
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 
-    /// <summary>The maximum number of seconds until the change also takes effect on the silos that have not confirmed it.</summary>
+    /// <summary>The maximum number of seconds until the API key change takes effect on the silos that have not yet confirmed the change.</summary>
     public double WithinSeconds { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts an <see cref="ApiKeyAnswer"/>, which is this type's earlier name, to an <see cref="ApiKeyResponse"/>.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ApiKeyResponse?(ApiKeyAnswer? value) =>
         value is null
@@ -34,7 +40,7 @@ public sealed record ApiKeyResponse
                 WithinSeconds = value.WithinSeconds,
             };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts an <see cref="ApiKeyResponse"/> to an <see cref="ApiKeyAnswer"/>, which is this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ApiKeyAnswer?(ApiKeyResponse? value) =>
         value is null

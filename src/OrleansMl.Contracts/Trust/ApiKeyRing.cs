@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ApiKeyRing")]
 public sealed record ApiKeyRing
 {
-    /// <summary>Increases with every change.</summary>
+    /// <summary>A revision number that increases with every change to the API keys or projects.</summary>
     [Id(0)]
     public required long Revision { get; init; }
 

@@ -6,6 +6,9 @@ public sealed record ApiKeyRotationRequest
     /// <summary>The number of seconds for which the old secret remains valid, 0 to 2,592,000 (30 days). Default: 86,400 (one day).</summary>
     public double? GraceSeconds { get; init; }
 
-    /// <summary>An idempotency key chosen by the caller: a repeated request creates no second secret, and its response has no secret.</summary>
+    /// <summary>
+    /// An idempotency key chosen by the caller. A repeated request does not create a second secret, and the response to the repeated
+    /// request omits the secret.
+    /// </summary>
     public string? CommandId { get; init; }
 }

@@ -16,12 +16,13 @@ public sealed record ApiKeySnapshot
     public required string Name { get; init; }
 
     /// <summary>
-    /// The key's roles in the default project. A key with <see cref="AccessRole.Admin"/> in this list is a cluster administrator.
+    /// The key's roles in the default project. A key that has the role <see cref="AccessRole.Admin"/> in the default project is a cluster
+    /// administrator.
     /// </summary>
     [Id(2)]
     public required IReadOnlyList<AccessRole> Roles { get; init; }
 
-    /// <summary>The names of the models that the key may access; <c>*</c> matches any characters.</summary>
+    /// <summary>The names of the models that the key may access, where <c>*</c> is a wildcard for any characters.</summary>
     [Id(3)]
     public required IReadOnlyList<string> Models { get; init; }
 
@@ -33,15 +34,15 @@ public sealed record ApiKeySnapshot
     [Id(5)]
     public string CreatedBy { get; init; } = "";
 
-    /// <summary>When the key expires; null if it never does.</summary>
+    /// <summary>When the key expires; null if the key never expires.</summary>
     [Id(6)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>When its secret was last replaced.</summary>
+    /// <summary>When the key's secret was last rotated.</summary>
     [Id(7)]
     public DateTimeOffset? RotatedAt { get; init; }
 
-    /// <summary>The time until which the previous secret remains valid.</summary>
+    /// <summary>The time until which the key's previous secret remains valid after a rotation.</summary>
     [Id(8)]
     public DateTimeOffset? PreviousUntil { get; init; }
 
@@ -49,11 +50,11 @@ public sealed record ApiKeySnapshot
     [Id(9)]
     public DateTimeOffset? RevokedAt { get; init; }
 
-    /// <summary>The key's usage limits; null uses the cluster's default.</summary>
+    /// <summary>The key's usage limits. If null, the cluster's default limits apply.</summary>
     [Id(10)]
     public LimitPolicy? Limits { get; init; }
 
-    /// <summary>The key's roles by project, where <c>*</c> stands for all projects; null if the key has no project roles.</summary>
+    /// <summary>The key's roles in each project, where the project name <c>*</c> means all projects. Null if the key has no project roles.</summary>
     [Id(11)]
     public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

@@ -6,6 +6,6 @@ public sealed record AuditPage
     /// <summary>The records.</summary>
     public required IReadOnlyList<AuditRecord> Items { get; init; }
 
-    /// <summary>The value to pass as <c>before</c> for the next page; null on the last page.</summary>
+    /// <summary>The value to pass as the parameter <c>before</c> to get the next page; null on the last page.</summary>
     public long? Next { get; init; }
 }

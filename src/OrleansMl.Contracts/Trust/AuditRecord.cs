@@ -6,10 +6,13 @@ public sealed record AuditRecord
     /// <summary>The record's position in the log, increasing from 1.</summary>
     public required long Id { get; init; }
 
-    /// <summary>When it was written.</summary>
+    /// <summary>When the audit record was written.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>The actor: a key's or token's name, <c>local</c> for a caller over loopback, or <c>system</c> for the cluster itself.</summary>
+    /// <summary>
+    /// The name of the API key or token that performed the action. The name is <c>local</c> for a caller on the loopback interface, and
+    /// <c>system</c> for the cluster itself.
+    /// </summary>
     public required string Actor { get; init; }
 
     /// <summary>The action, for example <c>model.alias.move</c>.</summary>
@@ -21,12 +24,12 @@ public sealed record AuditRecord
     /// <summary>The action's outcome.</summary>
     public required AuditOutcome Outcome { get; init; }
 
-    /// <summary>Additional details; may be empty.</summary>
+    /// <summary>Additional details about the action, or an empty string.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>Where the call came from: an address, or a silo.</summary>
+    /// <summary>The network address or the silo from which the call came.</summary>
     public string Origin { get; init; } = "";
 
-    /// <summary>The id that correlates the records of one request.</summary>
+    /// <summary>The request id, which is the same in all audit records of one request.</summary>
     public required string Request { get; init; }
 }

@@ -5,26 +5,30 @@ namespace OrleansMl.Contracts.Trust;
 /// methods of that interface. Clients cannot call methods without this attribute, including Orleans' own methods. Grains and silos can call
 /// all methods.
 /// </summary>
-/// <param name="any">The token needs one of these permissions; <see cref="Permission.None"/> denies every client.</param>
+/// <param name="any">The permissions that allow the call, of which the client's token needs at least one. The value <see cref="Permission.None"/> denies access to every client.</param>
 /// <param name="scope">How access is checked for tokens that are restricted to specific models.</param>
 [AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method)]
 public sealed class ClientAccessAttribute(Permission any, ClientScope scope = ClientScope.All)
     : Attribute
 {
-    /// <summary>One of these permissions is needed.</summary>
+    /// <summary>The permissions that allow the call, of which the client's token needs at least one.</summary>
     public Permission Any { get; } = any;
 
     /// <summary>How access is checked for tokens that are restricted to specific models.</summary>
     public ClientScope Scope { get; } = scope;
 
-    /// <summary>The action name that the audit log records, for example <c>model.alias.move</c>. If null, calls are not audited.</summary>
+    /// <summary>
+    /// The action name that the audit log records, for example <c>model.alias.move</c>. If the action name is null, calls to the method are
+    /// not audited.
+    /// </summary>
     public string? Action { get; init; }
 
     /// <summary>The resource type that the audit log records for calls to this grain, for example <c>model</c>.</summary>
     public string Kind { get; init; } = "model";
 
     /// <summary>
-    /// If true, only callers with a role in the resource's own project may call the method, even if the resource is shared.
+    /// Whether the method is restricted to callers with a role in the project that owns the resource. If true, sharing the resource does
+    /// not let other projects call the method.
     /// </summary>
     public bool OwnerOnly { get; init; }
 }

@@ -9,6 +9,8 @@ public sealed record ClusterKeyAnswer
     /// <summary>The new key's id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>When the new key starts signing. By that time, every silo has loaded the new key.</summary>
+    /// <summary>
+    /// The time at which the new key starts signing tokens. Every silo loads the new key before that time.
+    /// </summary>
     public required DateTimeOffset SignsFrom { get; init; }
 }

@@ -8,15 +8,17 @@ public sealed record ClusterKeyResponse
     /// <summary>The new key's id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>When the new key starts signing. By that time, every silo has loaded the new key.</summary>
+    /// <summary>
+    /// The time at which the new key starts signing tokens. Every silo loads the new key before that time.
+    /// </summary>
     public required DateTimeOffset SignsFrom { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts a <see cref="ClusterKeyAnswer"/>, which is this type's earlier name, to a <see cref="ClusterKeyResponse"/>.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ClusterKeyResponse?(ClusterKeyAnswer? value) =>
         value is null ? null : new() { Id = value.Id, SignsFrom = value.SignsFrom };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts a <see cref="ClusterKeyResponse"/> to a <see cref="ClusterKeyAnswer"/>, which is this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ClusterKeyAnswer?(ClusterKeyResponse? value) =>
         value is null ? null : new() { Id = value.Id, SignsFrom = value.SignsFrom };

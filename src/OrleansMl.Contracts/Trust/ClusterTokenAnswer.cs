@@ -2,14 +2,14 @@ using System.ComponentModel;
 
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A token for grain calls.</summary>
+/// <summary>A token that authorizes an Orleans client to call grains.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterTokenAnswer
 {
-    /// <summary>The token; a secret while it is valid.</summary>
+    /// <summary>The token string, which must be kept secret until the token expires.</summary>
     public required string Token { get; init; }
 
-    /// <summary>The name recorded in the audit log.</summary>
+    /// <summary>The caller name under which the audit log records calls made with this token.</summary>
     public required string Subject { get; init; }
 
     /// <summary>The token's permissions, for example <c>read, predict</c>.</summary>
@@ -18,15 +18,18 @@ public sealed record ClusterTokenAnswer
     /// <summary>The models that the token may access.</summary>
     public required IReadOnlyList<string> Models { get; init; }
 
-    /// <summary>When it expires, by the cluster's clock.</summary>
+    /// <summary>When the token expires, according to the cluster's clock.</summary>
     public required DateTimeOffset ExpiresAt { get; init; }
 
-    /// <summary>The number of seconds until the token expires. Use this value if your clock may differ from the cluster's.</summary>
+    /// <summary>
+    /// The number of seconds until the token expires. Use this value instead of <see cref="ExpiresAt"/> if your clock may differ from the
+    /// cluster's clock.
+    /// </summary>
     public required double ExpiresInSeconds { get; init; }
 
     /// <summary>
-    /// The token's permissions by project; null if the token has no project permissions. For the default project, see
-    /// <see cref="Permissions"/>.
+    /// The token's permissions in each project; null if the token has no project permissions. The token's permissions in the default
+    /// project are listed in <see cref="Permissions"/>.
     /// </summary>
     public IReadOnlyDictionary<string, string>? Projects { get; init; }
 }

@@ -2,13 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A token for grain calls.</summary>
+/// <summary>A token that authorizes an Orleans client to call grains.</summary>
 public sealed record ClusterTokenResponse
 {
-    /// <summary>The token; a secret while it is valid.</summary>
+    /// <summary>The token string, which must be kept secret until the token expires.</summary>
     public required string Token { get; init; }
 
-    /// <summary>The name recorded in the audit log.</summary>
+    /// <summary>The caller name under which the audit log records calls made with this token.</summary>
     public required string Subject { get; init; }
 
     /// <summary>The token's permissions, for example <c>read, predict</c>.</summary>
@@ -17,19 +17,22 @@ public sealed record ClusterTokenResponse
     /// <summary>The models that the token may access.</summary>
     public required IReadOnlyList<string> Models { get; init; }
 
-    /// <summary>When it expires, by the cluster's clock.</summary>
+    /// <summary>When the token expires, according to the cluster's clock.</summary>
     public required DateTimeOffset ExpiresAt { get; init; }
 
-    /// <summary>The number of seconds until the token expires. Use this value if your clock may differ from the cluster's.</summary>
+    /// <summary>
+    /// The number of seconds until the token expires. Use this value instead of <see cref="ExpiresAt"/> if your clock may differ from the
+    /// cluster's clock.
+    /// </summary>
     public required double ExpiresInSeconds { get; init; }
 
     /// <summary>
-    /// The token's permissions by project; null if the token has no project permissions. For the default project, see
-    /// <see cref="Permissions"/>.
+    /// The token's permissions in each project; null if the token has no project permissions. The token's permissions in the default
+    /// project are listed in <see cref="Permissions"/>.
     /// </summary>
     public IReadOnlyDictionary<string, string>? Projects { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts a <see cref="ClusterTokenAnswer"/>, which is this type's earlier name, to a <see cref="ClusterTokenResponse"/>.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ClusterTokenResponse?(ClusterTokenAnswer? value) =>
         value is null
@@ -45,7 +48,7 @@ public sealed record ClusterTokenResponse
                 Projects = value.Projects,
             };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts a <see cref="ClusterTokenResponse"/> to a <see cref="ClusterTokenAnswer"/>, which is this type's earlier name.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ClusterTokenAnswer?(ClusterTokenResponse? value) =>
         value is null

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The single grain that stores the cluster's API keys. Clients outside the silos cannot call it; they use the gateway's routes.</summary>
+/// <summary>
+/// The single grain that stores the cluster's API keys. Orleans clients cannot call this grain and must manage keys through the gateway's
+/// HTTP API.
+/// </summary>
 [Alias("oml.IApiKeyRingGrain")]
 [ClientAccess(Permission.None)]
 public interface IApiKeyRingGrain : IGrainWithStringKey
@@ -12,8 +15,8 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<ApiKeyRing> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Adds a key; durable when this returns.</summary>
-    /// <exception cref="InvalidInputException">The name, roles, models or expiry are invalid, or there are too many keys.</exception>
+    /// <summary>Adds an API key, and returns once the change is durable.</summary>
+    /// <exception cref="InvalidInputException">The new API key's name, roles, models or expiry time are invalid, or the cluster has too many keys.</exception>
     /// <exception cref="ConflictException">An unrevoked key already has the name, or the command id was used for a different command.</exception>
     [Alias("Create")]
     Task<ApiKeyOutcome> CreateAsync(ApiKeyChange change, CancellationToken cancellationToken);
@@ -24,9 +27,12 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     [Alias("Rotate")]
     Task<ApiKeyOutcome> RotateAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
-    /// <summary>Revokes a key, including a secret in its grace period. Every silo that the response lists as confirmed denies the key immediately.</summary>
+    /// <summary>
+    /// Revokes an API key, including any previous secret that is still valid after a rotation. The silos that the response lists as
+    /// confirmed reject the key immediately.
+    /// </summary>
     /// <exception cref="NotFoundException">No such key.</exception>
-    /// <exception cref="ConflictException">The command id was used for a different command; nothing was revoked.</exception>
+    /// <exception cref="ConflictException">The command id was already used for a different command, so no key was revoked.</exception>
     [Alias("Revoke")]
     Task<ApiKeyOutcome> RevokeAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
@@ -38,12 +44,12 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     Task<ApiKeyOutcome> LimitAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Changes a project; durable when this returns. Projects and API keys are stored together, so that silos always load a consistent
-    /// snapshot of both.
+    /// Changes a project, and returns once the change is durable. Projects and API keys are stored together, so that silos always load a
+    /// consistent snapshot of both.
     /// </summary>
-    /// <exception cref="InvalidInputException">The name, quotas or share are invalid.</exception>
-    /// <exception cref="NotFoundException">No such project or share.</exception>
-    /// <exception cref="ConflictException">The project already exists, or the change would affect existing keys or shares.</exception>
+    /// <exception cref="InvalidInputException">The project's name, its quotas or the request to share a resource is invalid.</exception>
+    /// <exception cref="NotFoundException">The project does not exist, or the resource to stop sharing is not shared.</exception>
+    /// <exception cref="ConflictException">The project already exists, or the change would affect existing API keys or shared resources.</exception>
     [Alias("ChangeProject")]
     Task<ProjectChangeResult> ChangeProjectAsync(
         ProjectChange change,

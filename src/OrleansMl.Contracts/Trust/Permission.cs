@@ -12,21 +12,24 @@ public enum Permission
     /// </summary>
     None = 0,
 
-    /// <summary>View datasets, runs, models, policies, status and metrics.</summary>
+    /// <summary>Allows viewing datasets, runs, models, policies, status and metrics.</summary>
     Read = 1,
 
-    /// <summary>Request predictions from models.</summary>
+    /// <summary>Allows requesting predictions from models.</summary>
     Predict = 2,
 
-    /// <summary>Import datasets; submit, cancel and resume runs; run jobs.</summary>
+    /// <summary>Allows importing datasets, running jobs, and submitting, cancelling and resuming training runs.</summary>
     Train = 4,
 
-    /// <summary>Change what is served: aliases, policies, imported models, load and unload, deletion.</summary>
+    /// <summary>
+    /// Allows changing which models are served. This permission covers moving aliases, setting policies, importing, loading and unloading
+    /// models, and deleting resources.
+    /// </summary>
     Operate = 8,
 
-    /// <summary>Manage API keys and read the audit log.</summary>
+    /// <summary>Allows managing API keys and reading the audit log.</summary>
     Administer = 16,
 
-    /// <summary>Run scripts and notebooks on the cluster's machines, directly or through flows and searches.</summary>
+    /// <summary>Allows running scripts and notebooks on the cluster's machines, either directly or from flows and hyperparameter searches.</summary>
     RunCode = 32,
 }

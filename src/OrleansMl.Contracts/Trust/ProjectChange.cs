@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ProjectChange")]
 public sealed record ProjectChange
 {
-    /// <summary>An idempotency key chosen by the caller: a repeated request with the same value has no further effect.</summary>
+    /// <summary>An idempotency key chosen by the caller. A repeated request with the same idempotency key has no further effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
-    /// <summary>The change.</summary>
+    /// <summary>The kind of change to make to the project.</summary>
     [Id(1)]
     public required ProjectChangeKind Kind { get; init; }
 
@@ -17,15 +17,15 @@ public sealed record ProjectChange
     [Id(2)]
     public required string Project { get; init; }
 
-    /// <summary>For a new project: what it is for.</summary>
+    /// <summary>A description of the project's purpose, used when the project is created.</summary>
     [Id(3)]
     public string? Description { get; init; }
 
-    /// <summary>For a new project or a change of quotas: the quotas.</summary>
+    /// <summary>The quotas to set when a project is created or its quotas are changed.</summary>
     [Id(4)]
     public ProjectQuotas? Quotas { get; init; }
 
-    /// <summary>The share to add or revoke.</summary>
+    /// <summary>The resource to share or stop sharing, and the project that gains or loses access.</summary>
     [Id(5)]
     public ProjectShare? Share { get; init; }
 

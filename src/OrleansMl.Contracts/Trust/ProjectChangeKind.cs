@@ -12,7 +12,7 @@ public enum ProjectChangeKind
     /// <summary>Shares one of the project's resources with another project.</summary>
     Share,
 
-    /// <summary>Revokes a share.</summary>
+    /// <summary>Stops sharing one of the project's resources with another project.</summary>
     Unshare,
 
     /// <summary>Deletes the project.</summary>

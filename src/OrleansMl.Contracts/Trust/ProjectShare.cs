@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ProjectShare")]
 public sealed record ProjectShare
 {
-    /// <summary>The resource's kind: a dataset, feature view, labeling, model or topic.</summary>
+    /// <summary>The kind of shared resource: a dataset, feature view, labeling definition, model or event topic.</summary>
     [Id(0)]
     public required ResourceKind Kind { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A project. It owns every resource and task whose name begins with the project's name and a dot.</summary>
+/// <summary>A project, which owns every resource and task whose name begins with the project's name followed by a dot.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ProjectSnapshot")]
 public sealed record ProjectSnapshot
@@ -11,11 +11,11 @@ public sealed record ProjectSnapshot
     /// <summary>The maximum length of a project's name, in characters.</summary>
     public const int MaxNameLength = 30;
 
-    /// <summary>The name: lower-case letters, digits, <c>_</c> and <c>-</c>.</summary>
+    /// <summary>The project's name, which consists of lower-case letters, digits, <c>_</c> and <c>-</c>.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>What the project is for; may be empty.</summary>
+    /// <summary>A description of the project's purpose, or an empty string.</summary>
     [Id(1)]
     public string Description { get; init; } = "";
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>What a project uses.</summary>
+/// <summary>The compute slots and storage that a project uses.</summary>
 public sealed record ProjectUsage
 {
     /// <summary>The project's use of compute slots, and its number of queued tasks.</summary>

@@ -18,7 +18,7 @@ public enum ResourceKind
     /// <summary>A flow.</summary>
     Flow,
 
-    /// <summary>A batch schedule.</summary>
+    /// <summary>A schedule that starts batch scoring jobs.</summary>
     Schedule,
 
     /// <summary>A federated job.</summary>
@@ -30,6 +30,6 @@ public enum ResourceKind
     /// <summary>An experiment with its tracked runs.</summary>
     Experiment,
 
-    /// <summary>A labeling with its functions and manual labels.</summary>
+    /// <summary>A labeling definition with its labeling functions and manual labels.</summary>
     Labeling,
 }

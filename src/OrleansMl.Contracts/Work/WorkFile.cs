@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>A file that a task produced. It is retained as long as the task.</summary>
+/// <summary>A file that a task produced. The file is retained for as long as the task is retained.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkFile")]
 public sealed record WorkFile
@@ -11,7 +11,7 @@ public sealed record WorkFile
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The file's content.</summary>
+    /// <summary>The ID of the artifact that stores the file's content.</summary>
     [Id(1)]
     public required ArtifactId Artifact { get; init; }
 

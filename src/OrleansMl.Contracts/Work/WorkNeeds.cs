@@ -6,23 +6,23 @@ namespace OrleansMl.Contracts.Work;
 public sealed record WorkNeeds
 {
     /// <summary>
-    /// The accelerator of the compute slot that the task runs in: <c>cpu</c>, <c>cuda</c> or <c>auto</c>. If null, the task takes no
-    /// compute slot and runs on any silo that has capacity for this kind of task.
+    /// The accelerator of the compute slot that the task runs in: <c>cpu</c>, <c>cuda</c> or <c>auto</c>. If the accelerator is null, the
+    /// task takes no compute slot and runs on any silo that has capacity for this kind of task.
     /// </summary>
     [Id(0)]
     public string? Accelerator { get; init; }
 
-    /// <summary>Labels that the silo must have, with these values.</summary>
+    /// <summary>The key-value labels that a silo must have in order to run the task.</summary>
     [Id(1)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The number of slots needed simultaneously, all on one silo.</summary>
+    /// <summary>The number of compute slots that the task needs at the same time, all on one silo.</summary>
     [Id(2)]
     public int Slots { get; init; } = 1;
 
     /// <summary>
-    /// The silo on which the task must run, for example because only that silo has the task's files; null allows any silo.
+    /// The silo on which the task must run, for example because only that silo has the task's files. If null, the task may run on any silo.
     /// </summary>
     [Id(3)]
     public string? Silo { get; init; }

@@ -3,16 +3,16 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Work;
 
-/// <summary>The progress of an attempt.</summary>
+/// <summary>The progress of one attempt to run a task.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WorkProgress")]
 public sealed record WorkProgress
 {
-    /// <summary>The number of units completed.</summary>
+    /// <summary>The number of completed units of work, such as rows or bytes.</summary>
     [Id(0)]
     public required long Done { get; init; }
 
-    /// <summary>The total number of units; null if unknown.</summary>
+    /// <summary>The total number of units of work, such as rows or bytes; null if the total is unknown.</summary>
     [JsonIgnore]
     public long? Total
     {
@@ -20,16 +20,16 @@ public sealed record WorkProgress
         init => Of = value;
     }
 
-    /// <summary>The total number of units; null if unknown.</summary>
+    /// <summary>The total number of units of work, such as rows or bytes; null if the total is unknown.</summary>
     [Id(1)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public long? Of { get; init; }
 
-    /// <summary>The unit, such as <c>rows</c> or <c>bytes</c>.</summary>
+    /// <summary>The unit in which progress is counted, such as <c>rows</c> or <c>bytes</c>.</summary>
     [Id(2)]
     public string Unit { get; init; } = "";
 
-    /// <summary>Additional counters, by name.</summary>
+    /// <summary>Additional progress counters, keyed by name.</summary>
     [Id(3)]
     public IReadOnlyDictionary<string, long> Counts { get; init; } = new Dictionary<string, long>();
 }

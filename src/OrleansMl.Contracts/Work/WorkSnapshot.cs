@@ -13,7 +13,7 @@ public sealed record WorkSnapshot
     [Id(0)]
     public required string Id { get; init; }
 
-    /// <summary>The task's spec.</summary>
+    /// <summary>The request with which the task was submitted.</summary>
     [Id(1)]
     public required WorkSpec Spec { get; init; }
 
@@ -21,15 +21,18 @@ public sealed record WorkSnapshot
     [Id(2)]
     public required WorkPhase Phase { get; init; }
 
-    /// <summary>Increases with every change.</summary>
+    /// <summary>A revision number that increases with every change to the task's state.</summary>
     [Id(3)]
     public long Revision { get; init; }
 
-    /// <summary>The position in the queue, where 1 is next; null if not queued.</summary>
+    /// <summary>The task's position in the queue, where 1 means that the task is next. Null if the task is not queued.</summary>
     [Id(4)]
     public int? QueuePosition { get; init; }
 
-    /// <summary>The latest attempt's number, which is its fencing token; 0 before the first attempt.</summary>
+    /// <summary>
+    /// The number of the task's latest attempt, or 0 before the first attempt. The attempt number is also the fencing token by which writes
+    /// from older attempts are rejected.
+    /// </summary>
     [Id(5)]
     public int Attempt { get; init; }
 
@@ -41,7 +44,7 @@ public sealed record WorkSnapshot
     [Id(7)]
     public WorkProgress? Progress { get; init; }
 
-    /// <summary>The result, as JSON specific to the task's kind.</summary>
+    /// <summary>The task's result, as JSON whose format depends on the kind of task.</summary>
     [Id(8)]
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Result { get; init; }
@@ -66,7 +69,7 @@ public sealed record WorkSnapshot
     [Id(13)]
     public DateTimeOffset SubmittedAt { get; init; }
 
-    /// <summary>When its first attempt began.</summary>
+    /// <summary>When the task's first attempt began.</summary>
     [Id(14)]
     public DateTimeOffset? StartedAt { get; init; }
 
@@ -74,7 +77,7 @@ public sealed record WorkSnapshot
     [Id(15)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>The time until which the task is retained.</summary>
+    /// <summary>The time until which the task's record is retained.</summary>
     [Id(16)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
@@ -106,21 +109,22 @@ public sealed record WorkSnapshot
     public string? Reached { get; init; }
 
     /// <summary>
-    /// The reason why no slot can run this queued task. Null if the task is not queued, or is just waiting for a free slot.
+    /// The reason why none of the cluster's compute slots can run this queued task. Null if the task is not queued, or is only waiting for
+    /// a suitable slot to become free.
     /// </summary>
     [Id(25)]
     public string? WaitingReason { get; init; }
 
     /// <summary>
-    /// The resource or file that the task works on, such as <c>deliveries@3</c>; null if the task's definition does not name one.
+    /// The resource or file that the task works on, such as <c>deliveries@3</c>. Null if the task's definition names no resource or file.
     /// </summary>
     [Id(26)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Subject { get; init; }
 
     /// <summary>
-    /// The reason for a negative result, such as data that failed validation, a model that was not promoted, or a rejected flow step. A
-    /// task with a negative result still counts as succeeded. Null for all other tasks.
+    /// The reason why the task had a negative result. Examples are data that failed validation, a model that was not promoted, and a
+    /// rejected flow step. A task with a negative result still counts as succeeded. Null if the task did not have a negative result.
     /// </summary>
     [Id(27)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>One person's label of a row.</summary>
+/// <summary>The label that one annotator gave to a row.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AnnotatorLabel")]
 public sealed record AnnotatorLabel
 {
-    /// <summary>The name of the API key or signed-in user.</summary>
+    /// <summary>The annotator, identified by the name of an API key or a signed-in user.</summary>
     [Id(0)]
     public required string Annotator { get; init; }
 

@@ -1,27 +1,30 @@
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>The agreement of two people on the rows that both labeled.</summary>
+/// <summary>The agreement between two annotators, measured on the rows that both of them labeled.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AnnotatorPair")]
 public sealed record AnnotatorPair
 {
-    /// <summary>One person.</summary>
+    /// <summary>The name of the first annotator.</summary>
     [Id(0)]
     public required string First { get; init; }
 
-    /// <summary>The other person.</summary>
+    /// <summary>The name of the second annotator.</summary>
     [Id(1)]
     public required string Second { get; init; }
 
-    /// <summary>The number of rows that both labeled.</summary>
+    /// <summary>The number of rows that both annotators labeled.</summary>
     [Id(2)]
     public required int Rows { get; init; }
 
-    /// <summary>The fraction of those rows with the same label.</summary>
+    /// <summary>The fraction of rows on which the two annotators chose the same label, among the rows that both of them labeled.</summary>
     [Id(3)]
     public required double Agreement { get; init; }
 
-    /// <summary>Cohen's kappa; null if both always chose the same single class.</summary>
+    /// <summary>
+    /// Cohen's kappa for the two annotators. Null if both annotators gave one and the same class to every row, because kappa is then
+    /// undefined.
+    /// </summary>
     [Id(4)]
     public double? Kappa { get; init; }
 }

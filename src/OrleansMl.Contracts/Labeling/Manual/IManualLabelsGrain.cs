@@ -2,13 +2,16 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>The labels that people gave to a labeling's rows, keyed by the labeling's name. If the client authenticates with a token, the name in the token is used instead of the <c>annotator</c> argument.</summary>
+/// <summary>
+/// Stores the labels that annotators gave to a dataset's rows. The grain's key is the name of the labeling definition. If the client
+/// authenticates with a token, the name in the token is used instead of the <c>annotator</c> argument.
+/// </summary>
 [Alias("oml.IManualLabelsGrain")]
 [ClientAccess(Permission.Read, ClientScope.None, OwnerOnly = true)]
 [GrainResource(ResourceKind.Labeling)]
 public interface IManualLabelsGrain : IGrainWithStringKey
 {
-    /// <summary>Returns the next 1 to 200 rows for a person to label.</summary>
+    /// <summary>Returns the next rows for an annotator to label. A call can request 1 to 200 rows.</summary>
     /// <exception cref="NotFoundException">No such labeling.</exception>
     [Alias("Next")]
     [ResponseTimeout("00:05:00")]
@@ -20,7 +23,7 @@ public interface IManualLabelsGrain : IGrainWithStringKey
     );
 
     /// <summary>Changes a person's labels, and returns once the changes are durable.</summary>
-    /// <exception cref="InvalidInputException">A row or class is unknown; nothing was changed.</exception>
+    /// <exception cref="InvalidInputException">A change names an unknown row or class. No label was changed.</exception>
     [ClientAccess(Permission.Train, ClientScope.None, Action = "labeling.label", Kind = "labeling")]
     [Alias("Set")]
     [ResponseTimeout("00:05:00")]
@@ -30,7 +33,10 @@ public interface IManualLabelsGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns 1 to 200 rows whose labels are tied, disputed or probably wrong. Labeled rows are checked in parts of about 20,000; <paramref name="part"/> selects the part, starting at 1.</summary>
+    /// <summary>
+    /// Returns rows that need review because their labels are tied, disputed or probably wrong. A call can request 1 to 200 rows. Each call
+    /// checks one batch of about 20,000 labeled rows, and <paramref name="part"/> is the number of that batch, starting at 1.
+    /// </summary>
     [Alias("Review")]
     [ResponseTimeout("00:05:00")]
     Task<LabelQueue> ReviewAsync(int count, int part, CancellationToken cancellationToken);
@@ -40,7 +46,7 @@ public interface IManualLabelsGrain : IGrainWithStringKey
     [ResponseTimeout("00:05:00")]
     Task<LabelProgress> GetProgressAsync(CancellationToken cancellationToken);
 
-    /// <summary>Measures how well people agree on the rows that several of them labeled.</summary>
+    /// <summary>Measures inter-annotator agreement on the rows that more than one person labeled.</summary>
     [Alias("GetAgreement")]
     [ResponseTimeout("00:05:00")]
     Task<LabelAgreement> GetAgreementAsync(CancellationToken cancellationToken);

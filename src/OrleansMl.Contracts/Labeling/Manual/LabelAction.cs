@@ -5,18 +5,18 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelAction")]
 public enum LabelAction
 {
-    /// <summary>Sets the caller's label, replacing an earlier one.</summary>
+    /// <summary>Sets the caller's label for the row, replacing any label that the caller gave earlier.</summary>
     Label = 0,
 
-    /// <summary>Records that the caller cannot label the row, which is then not offered to the caller again.</summary>
+    /// <summary>Records that the caller cannot label the row. A skipped row is not offered to the same caller again.</summary>
     Skip = 1,
 
-    /// <summary>Removes the caller's label or skip.</summary>
+    /// <summary>Removes the caller's label from the row, or undoes the caller's decision to skip the row.</summary>
     Remove = 2,
 
-    /// <summary>Sets the row's review decision, which overrides everyone's labels.</summary>
+    /// <summary>Sets a reviewer's final label for the row, which overrides the labels of all annotators.</summary>
     Decide = 3,
 
-    /// <summary>Removes the row's review decision.</summary>
+    /// <summary>Removes the final label that a reviewer set for the row.</summary>
     Reopen = 4,
 }

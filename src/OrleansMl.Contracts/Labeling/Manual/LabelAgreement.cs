@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>Inter-annotator agreement. Skips and review decisions do not count.</summary>
+/// <summary>Statistics on inter-annotator agreement. Skipped rows and reviewers' final labels are not counted.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LabelAgreement")]
 public sealed record LabelAgreement
@@ -13,15 +13,18 @@ public sealed record LabelAgreement
     [Id(1)]
     public required int Conflicts { get; init; }
 
-    /// <summary>Krippendorff's alpha for nominal data: 1 is perfect agreement, 0 is chance. Null if no row was labeled twice, or if all compared labels are the same class.</summary>
+    /// <summary>
+    /// Krippendorff's alpha for nominal data, where 1 means perfect agreement and 0 means chance-level agreement. Null if no row was
+    /// labeled twice, or if all compared labels are the same class.
+    /// </summary>
     [Id(2)]
     public double? Alpha { get; init; }
 
-    /// <summary>The pairs of people with rows in common, most rows first.</summary>
+    /// <summary>The agreement of each pair of annotators who labeled some of the same rows. Pairs with the most rows in common are listed first.</summary>
     [Id(3)]
     public IReadOnlyList<AnnotatorPair> Pairs { get; init; } = [];
 
-    /// <summary>Limits of these statistics.</summary>
+    /// <summary>Caveats about the agreement statistics, such as a warning that too few rows were compared.</summary>
     [Id(4)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

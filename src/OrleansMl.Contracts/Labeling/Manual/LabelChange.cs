@@ -5,15 +5,15 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelChange")]
 public sealed record LabelChange
 {
-    /// <summary>The row's ID, or its key value if the labeling has one key column.</summary>
+    /// <summary>The ID of the row to change. If rows are identified by a single key column, the row's value in that column is also accepted.</summary>
     [Id(0)]
     public required string Row { get; init; }
 
-    /// <summary>The class, for the actions <see cref="LabelAction.Label"/> and <see cref="LabelAction.Decide"/>; otherwise null.</summary>
+    /// <summary>The class to assign if the action is <see cref="LabelAction.Label"/> or <see cref="LabelAction.Decide"/>. Null for all other actions.</summary>
     [Id(1)]
     public string? Label { get; init; }
 
-    /// <summary>The kind of change; by default, it sets the caller's label.</summary>
+    /// <summary>The kind of change. The default action sets the caller's label for the row.</summary>
     [Id(2)]
     public LabelAction Action { get; init; }
 }

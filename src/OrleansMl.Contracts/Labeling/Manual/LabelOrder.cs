@@ -5,24 +5,27 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelOrder")]
 public enum LabelOrder
 {
-    /// <summary>Active learning. This order starts as <see cref="Diversity"/> and switches to <see cref="Uncertainty"/> once enough rows are labeled. Rows on which the labeling functions disagree are mixed in.</summary>
+    /// <summary>
+    /// Offers rows by active learning. This order starts as <see cref="Diversity"/> and switches to <see cref="Uncertainty"/> once enough
+    /// rows are labeled. Rows on which the labeling functions disagree are mixed in.
+    /// </summary>
     Active = 0,
 
-    /// <summary>Rows about which a classifier trained on the labels so far is least certain.</summary>
+    /// <summary>Offers first the rows about which a classifier is least certain. The classifier is trained on the labels collected so far.</summary>
     Uncertainty = 1,
 
-    /// <summary>Rows on which the labeling functions conflict most.</summary>
+    /// <summary>Offers first the rows on which the labeling functions disagree most.</summary>
     Disagreement = 2,
 
-    /// <summary>A typical row from each cluster of similar rows that has no label yet.</summary>
+    /// <summary>Groups similar rows into clusters, and offers a typical row from each cluster that has no labeled row yet.</summary>
     Diversity = 3,
 
-    /// <summary>Rows of all splits, in random order.</summary>
+    /// <summary>Offers rows from all splits, in random order.</summary>
     Random = 4,
 
-    /// <summary>Rows of the test split, in random order, for unbiased test metrics.</summary>
+    /// <summary>Offers rows from the test split in random order, so that test metrics computed from the labels are unbiased.</summary>
     Test = 5,
 
-    /// <summary>Rows that other people have labeled, for measuring agreement.</summary>
+    /// <summary>Offers rows that other annotators have already labeled, so that inter-annotator agreement can be measured.</summary>
     Overlap = 6,
 }

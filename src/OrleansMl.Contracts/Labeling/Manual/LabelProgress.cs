@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>The state of manual labeling in the dataset's newest version. Rows with the same key count once.</summary>
+/// <summary>The progress of manual labeling on the dataset's newest version. Rows that have the same key are counted as one row.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LabelProgress")]
 public sealed record LabelProgress
@@ -13,39 +13,42 @@ public sealed record LabelProgress
     [Id(1)]
     public required int Rows { get; init; }
 
-    /// <summary>Rows with a label, manual or from the <c>known_labels</c> column.</summary>
+    /// <summary>The number of rows that have a label, either assigned manually or read from the <c>known_labels</c> column.</summary>
     [Id(2)]
     public required int Labeled { get; init; }
 
-    /// <summary>Rows with a manual label.</summary>
+    /// <summary>The number of rows that have a manual label.</summary>
     [Id(3)]
     public required int Manual { get; init; }
 
-    /// <summary>Labeled rows of the test split.</summary>
+    /// <summary>The number of labeled rows in the test split.</summary>
     [Id(4)]
     public required int Test { get; init; }
 
-    /// <summary>Rows whose most frequent labels are tied. They have no manual label until someone breaks the tie.</summary>
+    /// <summary>
+    /// The number of rows for which the annotators' most frequent labels are tied. A tied row has no manual label until someone breaks the
+    /// tie.
+    /// </summary>
     [Id(5)]
     public required int Ties { get; init; }
 
-    /// <summary>Unlabeled rows that someone skipped.</summary>
+    /// <summary>The number of unlabeled rows that at least one annotator skipped.</summary>
     [Id(6)]
     public required int Skipped { get; init; }
 
-    /// <summary>Rows with a review decision.</summary>
+    /// <summary>The number of rows for which a reviewer set the final label.</summary>
     [Id(7)]
     public required int Reviewed { get; init; }
 
-    /// <summary>Labeled rows per class.</summary>
+    /// <summary>The number of labeled rows in each class.</summary>
     [Id(8)]
     public IReadOnlyList<LabelCount> Classes { get; init; } = [];
 
-    /// <summary>Labels and review decisions per person, most first.</summary>
+    /// <summary>The number of labels that each person assigned, including final labels set as a reviewer. The most active person is listed first.</summary>
     [Id(9)]
     public IReadOnlyList<LabelCount> Annotators { get; init; } = [];
 
-    /// <summary>Problems that need attention.</summary>
+    /// <summary>Descriptions of problems with the manual labels that need attention.</summary>
     [Id(10)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

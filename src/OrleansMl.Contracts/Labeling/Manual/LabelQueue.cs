@@ -5,22 +5,22 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelQueue")]
 public sealed record LabelQueue
 {
-    /// <summary>The most rows that one request returns.</summary>
+    /// <summary>The maximum number of rows that one request returns.</summary>
     public const int MaxRows = 200;
 
     /// <summary>The labeling's classes.</summary>
     [Id(0)]
     public required IReadOnlyList<string> Classes { get; init; }
 
-    /// <summary>The keys of each row's values, in the dataset's order.</summary>
+    /// <summary>The names of the columns in each row's values, in the same order as in the dataset.</summary>
     [Id(1)]
     public required IReadOnlyList<string> Columns { get; init; }
 
-    /// <summary>The rows; empty if none are left.</summary>
+    /// <summary>The rows to label or review; empty if no rows are left.</summary>
     [Id(2)]
     public required IReadOnlyList<QueuedRow> Rows { get; init; }
 
-    /// <summary>Limits and fallbacks that affected the selection.</summary>
+    /// <summary>Notes on how the rows were selected, for example that a limit applied or that a different order had to be used.</summary>
     [Id(3)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelReceipt")]
 public sealed record LabelReceipt
 {
-    /// <summary>The revision of the labeling's manual labels after the changes.</summary>
+    /// <summary>The revision number of the stored manual labels, after the changes were applied.</summary>
     [Id(0)]
     public required long Revision { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record LabelReceipt
     [Id(1)]
     public required int Stored { get; init; }
 
-    /// <summary>For an import, the lines that were not stored, and why.</summary>
+    /// <summary>If the labels were imported from a file, notes that say which lines were not stored and why.</summary>
     [Id(2)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

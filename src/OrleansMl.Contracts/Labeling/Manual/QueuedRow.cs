@@ -13,27 +13,33 @@ public sealed record QueuedRow
     [Id(1)]
     public required string Split { get; init; }
 
-    /// <summary>Why the row was chosen.</summary>
+    /// <summary>The reason why the row was selected for labeling or review.</summary>
     [Id(2)]
     public required string Reason { get; init; }
 
-    /// <summary>The values by column, as text; null if missing. Texts end with an ellipsis after 10,000 characters, and vectors after 8 elements.</summary>
+    /// <summary>
+    /// The row's values as strings, keyed by column name. A missing value is null. Strings longer than 10,000 characters and vectors longer
+    /// than 8 elements are truncated and end with an ellipsis.
+    /// </summary>
     [Id(3)]
     public required IReadOnlyDictionary<string, string?> Values { get; init; }
 
-    /// <summary>The values of image columns.</summary>
+    /// <summary>The row's images, taken from the dataset's image columns.</summary>
     [Id(4)]
     public IReadOnlyList<RowImage> Images { get; init; } = [];
 
-    /// <summary>In a review, the row's current label; null for a tie.</summary>
+    /// <summary>The current label of a row that is offered for review; null if the annotators' labels are tied.</summary>
     [Id(5)]
     public string? Label { get; init; }
 
-    /// <summary>In a review, the class that a classifier trained on the other rows predicts, if it differs.</summary>
+    /// <summary>
+    /// The class that a classifier predicts for a row under review, if that class differs from the row's label. The classifier is trained
+    /// without this row.
+    /// </summary>
     [Id(6)]
     public string? Suggested { get; init; }
 
-    /// <summary>In a review, each person's label.</summary>
+    /// <summary>The label that each annotator gave to a row that is offered for review.</summary>
     [Id(7)]
     public IReadOnlyList<AnnotatorLabel> Annotators { get; init; } = [];
 }

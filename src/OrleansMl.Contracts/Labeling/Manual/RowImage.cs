@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling.Manual;
 
-/// <summary>An image of a row.</summary>
+/// <summary>The image that a row has in one of the dataset's image columns.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.RowImage")]
 public sealed record RowImage
@@ -9,11 +9,11 @@ public sealed record RowImage
     [Id(0)]
     public required string Column { get; init; }
 
-    /// <summary>Height, width and channels.</summary>
+    /// <summary>The image's dimensions: height, width and number of channels.</summary>
     [Id(1)]
     public required IReadOnlyList<int> Shape { get; init; }
 
-    /// <summary>The 8-bit pixels in height, width, channels order, in Base64.</summary>
+    /// <summary>The image's 8-bit pixel values in height × width × channels (HWC) layout, encoded as Base64.</summary>
     [Id(2)]
     public required string Pixels { get; init; }
 }

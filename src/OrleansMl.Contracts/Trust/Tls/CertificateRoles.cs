@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Trust.Tls;
 
-/// <summary>The roles of a cluster certificate, stored as an organizational unit (OU) of its subject.</summary>
+/// <summary>The roles that a cluster certificate can grant. A role is stored as an organizational unit (OU) in the certificate's subject.</summary>
 public static class CertificateRoles
 {
-    /// <summary>A silo, which may join the cluster and act on its behalf.</summary>
+    /// <summary>The role of a silo, which may join the cluster and act on the cluster's behalf.</summary>
     public const string Silo = "silo";
 
-    /// <summary>An Orleans client, which may connect to a silo's client port and make the calls that its token permits.</summary>
+    /// <summary>The role of an Orleans client, which may connect to a silo's client port and make the calls that the client's token permits.</summary>
     public const string Client = "client";
 }

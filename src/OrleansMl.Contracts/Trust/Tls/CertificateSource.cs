@@ -5,9 +5,10 @@ using System.Security.Cryptography.X509Certificates;
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
-/// A certificate with its private key, loaded from files and reloaded when they change. The files are checked for changes before each TLS
-/// handshake, at most once a second. The check compares file contents, because file watchers and timestamps miss updates to mounted
-/// secrets, which use symbolic links. If a file cannot be read, the last valid certificate stays in use. Thread-safe.
+/// Loads a certificate and its private key from files, and reloads them when the files change. The files are checked for changes before
+/// each TLS handshake, at most once a second. Changes are detected by comparing file contents, because file watchers and timestamps miss
+/// updates to secrets that are mounted through symbolic links. If a file cannot be read, the last valid certificate stays in use. The class
+/// is thread-safe.
 /// </summary>
 public sealed class CertificateSource
 {
@@ -24,12 +25,12 @@ public sealed class CertificateSource
     private long _checked;
 
     /// <summary>Loads the certificate from its files.</summary>
-    /// <param name="certificate">PEM (the certificate first, then intermediates) or PFX.</param>
+    /// <param name="certificate">The certificate file, in PEM or PFX format. A PEM file must list the certificate first, followed by any intermediate certificates.</param>
     /// <param name="key">The private key's PEM file; null if the key is in <paramref name="certificate"/>.</param>
     /// <param name="password">The password of a PFX file or an encrypted PEM key; null if there is no password.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="onProblem">Called when a changed file is unusable, and after every successful reload.</param>
-    /// <exception cref="InvalidInputException">The files cannot be read; the message names the file and the expected content.</exception>
+    /// <param name="onProblem">A callback that is invoked when a changed certificate file is unusable, and also after every successful reload.</param>
+    /// <exception cref="InvalidInputException">The certificate or key file cannot be read. The message names the file and the expected content.</exception>
     public CertificateSource(
         string certificate,
         string? key,

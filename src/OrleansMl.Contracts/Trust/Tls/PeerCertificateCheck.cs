@@ -3,8 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
-/// Validates a peer's certificate: it must be issued by the configured authority, currently valid, valid for this usage, and have one of the accepted
-/// roles. Host names and addresses are not checked, because silos join and leave: any holder of a silo certificate is a silo.
+/// Validates the certificate of a TLS peer. The certificate must be issued by the configured authority, be currently valid, allow the
+/// intended usage and have an accepted role. Host names and addresses are not checked, because they change as silos join and leave. Any
+/// peer that has a silo certificate is therefore trusted as a silo.
 /// </summary>
 public sealed class PeerCertificateCheck
 {
@@ -16,10 +17,10 @@ public sealed class PeerCertificateCheck
     private readonly TimeProvider _time;
 
     /// <summary>
-    /// Creates a validator from the certificate authority's PEM file. The file is reread for every validation, and may hold several
-    /// certificates during a rotation.
+    /// Creates a validator from the certificate authority's PEM file. The file is reread for every validation, and may contain several
+    /// certificates while the authority's certificate is being rotated.
     /// </summary>
-    /// <exception cref="InvalidInputException">The file has no certificate.</exception>
+    /// <exception cref="InvalidInputException">The certificate authority's file contains no certificate.</exception>
     public PeerCertificateCheck(string authorityFile, TimeProvider time)
     {
         ArgumentException.ThrowIfNullOrEmpty(authorityFile);
@@ -28,11 +29,11 @@ public sealed class PeerCertificateCheck
         _ = ReadAuthority();
     }
 
-    /// <summary>Returns the reason for rejecting a certificate, or null if it is valid.</summary>
-    /// <param name="certificate">The peer's certificate; null if it presented none.</param>
+    /// <summary>Returns the reason for rejecting a certificate, or null if the certificate is valid.</summary>
+    /// <param name="certificate">The peer's certificate; null if the peer presented no certificate.</param>
     /// <param name="intermediates">The intermediate certificates that the peer sent.</param>
     /// <param name="asServer">Whether the peer is the server of the connection.</param>
-    /// <param name="roles">The accepted roles; empty accepts any role.</param>
+    /// <param name="roles">The roles of which the certificate must have at least one. If the list is empty, any role is accepted.</param>
     public string? Refusal(
         X509Certificate2? certificate,
         X509Certificate2Collection? intermediates,

@@ -8,7 +8,10 @@ using Orleans.Runtime.Messaging;
 
 namespace OrleansMl.Contracts.Trust.Tls;
 
-/// <summary>Mutual TLS for Orleans connections: both sides present a certificate from the cluster's authority, and each checks the other's role.</summary>
+/// <summary>
+/// Secures Orleans connections with mutual TLS. Each side presents a certificate from the cluster's certificate authority and checks the
+/// role in the peer's certificate.
+/// </summary>
 /// <param name="source">The local certificate.</param>
 /// <param name="check">Validates the peer's certificate.</param>
 /// <param name="isServer">Whether the peer opened the connection.</param>
