@@ -8,7 +8,7 @@ public enum AnomalyKind
     /// <summary>An expected column is missing.</summary>
     MissingColumn = 0,
 
-    /// <summary>A column is new.</summary>
+    /// <summary>The data has a column that was not expected.</summary>
     NewColumn = 1,
 
     /// <summary>A column's type has changed.</summary>
@@ -32,7 +32,7 @@ public enum AnomalyKind
     /// <summary>A column's distribution has shifted.</summary>
     Distribution = 8,
 
-    /// <summary>Columns that were correlated no longer are.</summary>
+    /// <summary>Columns that used to be correlated have lost their correlation.</summary>
     Relation = 9,
 
     /// <summary>The data contains duplicate rows.</summary>

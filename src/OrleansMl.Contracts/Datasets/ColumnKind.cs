@@ -17,12 +17,18 @@ public enum ColumnKind
     /// <summary>A UTF-8 string, also used for categorical values.</summary>
     Text = 3,
 
-    /// <summary>8-bit pixels in height, width, channels order; <see cref="DatasetColumn.Shape"/> gives the three dimensions.</summary>
+    /// <summary>
+    /// An image of 8-bit pixels, stored in the order height, width, channels. <see cref="DatasetColumn.Shape"/> gives the image's three
+    /// dimensions.
+    /// </summary>
     Image = 4,
 
     /// <summary>A vector of 32-bit floating-point numbers; <see cref="DatasetColumn.Shape"/> gives its length.</summary>
     Vector = 5,
 
-    /// <summary>A date with an optional time: microseconds since 1970-01-01 00:00, without a time zone. A date without a time is stored as midnight.</summary>
+    /// <summary>
+    /// A date with an optional time of day, stored as microseconds since 1970-01-01 00:00 without a time zone. A date that has no time of
+    /// day is stored as midnight of that day.
+    /// </summary>
     Date = 6,
 }

@@ -9,51 +9,57 @@ public sealed record ColumnStatistics
     [Id(0)]
     public required string Column { get; init; }
 
-    /// <summary>Rows with a value.</summary>
+    /// <summary>The number of rows that have a value in the column.</summary>
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>Rows with a missing value.</summary>
+    /// <summary>The number of rows in which the column's value is missing.</summary>
     [Id(2)]
     public long Missing { get; init; }
 
-    /// <summary>Smallest value; numbers, integers, dates (microseconds since 1970-01-01), images and vectors only. See also <see cref="MinimumText"/>.</summary>
+    /// <summary>
+    /// The column's smallest value, which is set only for number, integer, date, image and vector columns. Dates are given in microseconds
+    /// since 1970-01-01. <see cref="MinimumText"/> holds the exact minimum of an integer or date column.
+    /// </summary>
     [Id(3)]
     public double? Minimum { get; init; }
 
-    /// <summary>Largest value.</summary>
+    /// <summary>The column's largest value.</summary>
     [Id(4)]
     public double? Maximum { get; init; }
 
-    /// <summary>Arithmetic mean.</summary>
+    /// <summary>The arithmetic mean of the column's values.</summary>
     [Id(5)]
     public double? Mean { get; init; }
 
-    /// <summary>Population standard deviation.</summary>
+    /// <summary>The population standard deviation of the column's values.</summary>
     [Id(6)]
     public double? StandardDeviation { get; init; }
 
-    /// <summary>Distinct values with counts, most frequent first, ties by value; complete unless <see cref="ValuesTruncated"/>. Text, integer, date and boolean columns only.</summary>
+    /// <summary>
+    /// The column's distinct values with their counts, sorted by descending count and then by value. The list of values is complete unless
+    /// <see cref="ValuesTruncated"/> is true. Values are counted only for text, integer, date and boolean columns.
+    /// </summary>
     [Id(7)]
     public IReadOnlyList<ValueCount> Values { get; init; } = [];
 
-    /// <summary>Whether the column had more distinct values than the importer keeps.</summary>
+    /// <summary>Whether <see cref="Values"/> is incomplete, because the column had more distinct values than the importer keeps.</summary>
     [Id(8)]
     public bool ValuesTruncated { get; init; }
 
     /// <summary>
-    /// Points of the cumulative distribution in ascending order. The last point holds the largest value, and its count is the number of
-    /// values examined. For a vector column, only some elements of each row are examined. Numbers, integers, dates, images and vectors only; empty if the dataset has
-    /// too many columns.
+    /// Points of the column's cumulative distribution, in ascending order. The last point holds the largest value and the total number of
+    /// values examined. For a vector column, only some elements of each row are examined. Quantiles are computed only for number, integer,
+    /// date, image and vector columns. The list of quantiles is empty if the dataset has too many columns.
     /// </summary>
     [Id(9)]
     public IReadOnlyList<QuantilePoint> Quantiles { get; init; } = [];
 
-    /// <summary>For integers and dates: the smallest value as a string, at full precision: <c>9007199254740993</c>, <c>2024-01-15</c>.</summary>
+    /// <summary>The smallest value of an integer or date column as a string at full precision, such as <c>9007199254740993</c> or <c>2024-01-15</c>.</summary>
     [Id(10)]
     public string? MinimumText { get; init; }
 
-    /// <summary>For integers and dates: the largest value as a string.</summary>
+    /// <summary>The largest value of an integer or date column, as a string.</summary>
     [Id(11)]
     public string? MaximumText { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>One difference between rows and the dataset's expectations.</summary>
+/// <summary>One way in which validated rows violate the dataset's expectations.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DataAnomaly")]
 public sealed record DataAnomaly
@@ -13,7 +13,7 @@ public sealed record DataAnomaly
     [Id(1)]
     public string? Column { get; init; }
 
-    /// <summary>A one-sentence description with the measurements.</summary>
+    /// <summary>A one-sentence description of the anomaly, including the measured values.</summary>
     [Id(2)]
     public required string Text { get; init; }
 
@@ -21,15 +21,18 @@ public sealed record DataAnomaly
     [Id(3)]
     public double? Figure { get; init; }
 
-    /// <summary>The limit that the measured value violated. The limit is a maximum, except that it is a minimum for correlations and row counts.</summary>
+    /// <summary>
+    /// The limit that the measured value violated. The limit is a minimum for correlations and row counts, and a maximum for all other
+    /// measurements.
+    /// </summary>
     [Id(4)]
     public double? Limit { get; init; }
 
-    /// <summary>Example values, with their locations if known.</summary>
+    /// <summary>Examples of the anomalous values, each with its location in the data if the location is known.</summary>
     [Id(5)]
     public IReadOnlyList<string> Examples { get; init; } = [];
 
-    /// <summary>Whether the anomaly blocks the rows; otherwise it is only reported.</summary>
+    /// <summary>Whether the anomaly blocks the validated rows from being used. An anomaly that does not block the rows is only reported.</summary>
     [Id(6)]
     public bool Blocks { get; init; }
 }

@@ -5,16 +5,16 @@ public sealed record DataReport
 {
     private const int MaxNamed = 10;
 
-    /// <summary>The validated version; null if the rows did not belong to a version yet.</summary>
+    /// <summary>The dataset version that was validated, or null if the rows were validated before they became part of a version.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>The version that the rows were compared with; null if there was none.</summary>
+    /// <summary>The dataset version that the new rows were compared with, or null if there was no version to compare with.</summary>
     public DatasetVersionId? Against { get; init; }
 
-    /// <summary>The number of rows validated: the rows that the version added.</summary>
+    /// <summary>The number of rows that were validated. Validation covers only the rows that the version added.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>Whether an anomaly blocks the rows.</summary>
+    /// <summary>Whether at least one anomaly blocks the validated rows from being used.</summary>
     public bool IsBlocked => Anomalies.Any(anomaly => anomaly.Blocks);
 
     /// <summary>The reason why the rows must not be used; null if no anomaly blocks them.</summary>
@@ -26,16 +26,22 @@ public sealed record DataReport
             )
             : null;
 
-    /// <summary>The anomalies, blocking ones first.</summary>
+    /// <summary>The anomalies that validation found. Anomalies that block the rows are listed first.</summary>
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
-    /// <summary>Each column's distance from its previous distribution, except for the <see cref="UncheckedColumns"/>.</summary>
+    /// <summary>The distance between each column's new and previous distributions. The <see cref="UncheckedColumns"/> have no entry.</summary>
     public IReadOnlyList<ColumnDistance> Columns { get; init; } = [];
 
-    /// <summary>The columns of free text or identifiers, whose values repeat too rarely to be checked for drift.</summary>
+    /// <summary>
+    /// The columns that were not checked for drift. Free-text and identifier columns cannot be checked for drift, because their values
+    /// rarely repeat.
+    /// </summary>
     public IReadOnlyList<string> UncheckedColumns { get; init; } = [];
 
-    /// <summary>A sentence that names the first ten <see cref="UncheckedColumns"/> and says why they were not checked; null if there are none.</summary>
+    /// <summary>
+    /// A sentence that names the first ten <see cref="UncheckedColumns"/> and says why they were not checked for drift. The note is null if
+    /// no column was left unchecked.
+    /// </summary>
     public string? Note =>
         UncheckedColumns.Count == 0
             ? null

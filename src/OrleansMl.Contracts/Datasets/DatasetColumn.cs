@@ -15,7 +15,10 @@ public sealed record DatasetColumn
     [Id(1)]
     public required ColumnKind Kind { get; init; }
 
-    /// <summary>Height, width and channels for an image; the length for a vector; otherwise empty.</summary>
+    /// <summary>
+    /// The dimensions of each value: height, width and channels for an image, or the length for a vector. The shape is empty for all other
+    /// column types.
+    /// </summary>
     [Id(2)]
     public IReadOnlyList<int> Shape { get; init; } = [];
 
@@ -23,7 +26,11 @@ public sealed record DatasetColumn
     [Id(3)]
     public bool Nullable { get; init; }
 
-    /// <summary>For booleans: the source's spellings of false and true, in that order (<c>no</c>, <c>yes</c>); empty means <c>false</c> and <c>true</c>. Category labels keep this spelling.</summary>
+    /// <summary>
+    /// The words that the source file uses for false and true in a boolean column, in that order, such as <c>no</c> and <c>yes</c>. An
+    /// empty list means that the source uses <c>false</c> and <c>true</c>. When a boolean column is used as a category, its labels keep the
+    /// source's spelling.
+    /// </summary>
     [Id(4)]
     public IReadOnlyList<string> TruthWords { get; init; } = [];
 

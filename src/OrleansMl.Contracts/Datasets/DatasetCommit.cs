@@ -7,15 +7,18 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetCommit")]
 public sealed record DatasetCommit
 {
-    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
+    /// <summary>An idempotency key chosen by the caller. Repeating a commit with the same key returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
-    /// <summary>The version to append to, which must be the latest; null starts from scratch.</summary>
+    /// <summary>The dataset version to append to, which must be the latest version. If the value is null, the new version inherits no rows.</summary>
     [Id(1)]
     public int? AppendTo { get; init; }
 
-    /// <summary>The columns; when appending, the same names, kinds and shapes as the parent's.</summary>
+    /// <summary>
+    /// The columns of the new version. When rows are appended, the columns must have the same names, types and shapes as in the parent
+    /// version.
+    /// </summary>
     [Id(2)]
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
@@ -23,11 +26,11 @@ public sealed record DatasetCommit
     [Id(3)]
     public required IReadOnlyList<DatasetShard> NewShards { get; init; }
 
-    /// <summary>How rows were split.</summary>
+    /// <summary>The policy by which the rows were assigned to the train, validation and test splits.</summary>
     [Id(4)]
     public required SplitPolicy Splits { get; init; }
 
-    /// <summary>Statistics of the entire version, including the parent's rows.</summary>
+    /// <summary>The statistics of the entire new version, including the rows inherited from the parent version.</summary>
     [Id(5)]
     public required IReadOnlyList<SplitStatistics> Statistics { get; init; }
 
@@ -43,19 +46,25 @@ public sealed record DatasetCommit
     [Id(8)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The parsing options that this import used, such as the decimal mark. Later appends use them as defaults.</summary>
+    /// <summary>The parsing options that this import used, such as the decimal mark. Later appends use the stored parsing options as defaults.</summary>
     [Id(9)]
     public TableOptions? Form { get; init; }
 
-    /// <summary>The source files; null if the version was created another way or their content is unknown.</summary>
+    /// <summary>
+    /// The files from which the version was imported. The origin is null if the version was not created from files, or if the files'
+    /// content is unknown.
+    /// </summary>
     [Id(10)]
     public DatasetOrigin? Origin { get; init; }
 
-    /// <summary>How far the dataset has read its event topic; null keeps the parent version's position.</summary>
+    /// <summary>The position up to which the dataset has read its event topic, or null to keep the parent version's position.</summary>
     [Id(11)]
     public DatasetEvents? Events { get; init; }
 
-    /// <summary>How many shards at the end of the parent version are replaced. The new shards contain all rows of the replaced shards, plus the new rows.</summary>
+    /// <summary>
+    /// The number of shards (data files) at the end of the parent version that this commit replaces. The new shards contain all rows of the
+    /// replaced shards, plus the new rows.
+    /// </summary>
     [Id(12)]
     public int Rewrites { get; init; }
 
@@ -63,18 +72,25 @@ public sealed record DatasetCommit
     [Id(13)]
     public DatasetVerdict? Verdict { get; init; }
 
-    /// <summary>Replacements for the parent version's shards, in which some rows have moved to another split. Null keeps the parent's shards.</summary>
+    /// <summary>
+    /// The shards (data files) that replace the parent version's shards because some rows have moved to another split. If the value is
+    /// null, the parent's shards are kept.
+    /// </summary>
     [Id(14)]
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 
     /// <summary>
-    /// Set when <see cref="NewShards"/> lists all shards of the version. Each shard then keeps its <see cref="DatasetShard.SinceVersion"/>, unless that
-    /// value is 0. <see cref="AppendTo"/> must be the newest version, or null if all versions are blocked.
+    /// Marks a commit in which <see cref="NewShards"/> lists all shards of the version, not only the added shards. When <c>Revision</c> is
+    /// set, each shard keeps its <see cref="DatasetShard.SinceVersion"/> unless that value is 0. When <c>Revision</c> is set,
+    /// <see cref="AppendTo"/> must be the newest version, or null if all versions are blocked.
     /// </summary>
     [Id(20)]
     public DatasetRevision? Revision { get; init; }
 
-    /// <summary>The columns of the entire version that look like personal data or were protected; null if the new rows were not checked for personal data.</summary>
+    /// <summary>
+    /// The columns of the entire version that look like personal data or were treated as personal data. The list is null if the new rows
+    /// were not checked for personal data.
+    /// </summary>
     [Id(40)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The topic whose events a dataset ingests, and the position reached.</summary>
+/// <summary>The event topic that a dataset ingests, and the position up to which the dataset has read that topic.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetEvents")]
 public sealed record DatasetEvents
@@ -13,7 +13,10 @@ public sealed record DatasetEvents
     [Id(1)]
     public required string Next { get; init; }
 
-    /// <summary>Counts of the event values that could not be converted to their column's type and were stored as missing. The counts cover all events so far, and are null if nothing was counted.</summary>
+    /// <summary>
+    /// The counts of event values that were stored as missing because they could not be converted to their column's type. The counts cover
+    /// all events read so far, and are null if nothing was counted.
+    /// </summary>
     [Id(2)]
     public IReadOnlyList<UnreadableValues>? Unreadable { get; init; }
 }

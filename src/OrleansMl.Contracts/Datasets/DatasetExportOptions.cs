@@ -6,9 +6,9 @@ public sealed record DatasetExportOptions
     /// <summary>The file format.</summary>
     public DatasetExportFormat Format { get; init; }
 
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>; null exports all rows.</summary>
+    /// <summary>The split to export (<c>train</c>, <c>validation</c> or <c>test</c>), or null to export all rows.</summary>
     public string? Split { get; init; }
 
-    /// <summary>The name of an additional last column that holds each row's split; null adds none.</summary>
+    /// <summary>The name of an extra column, added last, that holds each row's split. If the name is null, no column is added.</summary>
     public string? SplitColumn { get; init; }
 }

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetHold")]
 public sealed record DatasetHold
 {
-    /// <summary><c>run/…</c> or <c>model/…</c>.</summary>
+    /// <summary>The run or model version that uses the dataset version, written as <c>run/…</c> or <c>model/…</c>.</summary>
     [Id(0)]
     public required string Holder { get; init; }
 
-    /// <summary>The held version.</summary>
+    /// <summary>The dataset version that is protected from deletion.</summary>
     [Id(1)]
     public required int Version { get; init; }
 }

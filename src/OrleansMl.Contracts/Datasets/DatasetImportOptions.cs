@@ -8,11 +8,17 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetImportOptions")]
 public sealed record DatasetImportOptions
 {
-    /// <summary><c>idx</c>, <c>csv</c>, <c>xlsx</c>, <c>json</c> or <c>parquet</c>; null detects the format from the files' names and first bytes.</summary>
+    /// <summary>
+    /// The file format: <c>idx</c>, <c>csv</c>, <c>xlsx</c>, <c>json</c> or <c>parquet</c>. If the format is null, the import detects it
+    /// from the files' names and first bytes.
+    /// </summary>
     [Id(0)]
     public string? Format { get; init; }
 
-    /// <summary>How rows are assigned to splits. If null, an import uses the default policy, and an append keeps the dataset's policy.</summary>
+    /// <summary>
+    /// The policy that assigns rows to splits. If no policy is given, a new import uses the default policy, and an append keeps the
+    /// dataset's existing policy.
+    /// </summary>
     [Id(1)]
     public SplitPolicy? Splits { get; init; }
 
@@ -24,7 +30,7 @@ public sealed record DatasetImportOptions
     [Id(3)]
     public TableOptions? Table { get; init; }
 
-    /// <summary>The class names for the labels 0, 1, … of an IDX import.</summary>
+    /// <summary>The class names for the numeric labels 0, 1, … when files in the IDX (MNIST) format are imported.</summary>
     [Id(4)]
     public IReadOnlyList<string>? ClassNames { get; init; }
 
@@ -32,7 +38,7 @@ public sealed record DatasetImportOptions
     [Id(5)]
     public bool Append { get; init; }
 
-    /// <summary>An idempotency key chosen by the caller: repeating it returns the original response.</summary>
+    /// <summary>An idempotency key chosen by the caller. Repeating an import with the same key returns the original response.</summary>
     [Id(6)]
     public string? CommandId { get; init; }
 
@@ -41,12 +47,16 @@ public sealed record DatasetImportOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Reuse { get; init; }
 
-    /// <summary>The default action for columns that look like personal data: drop, pseudonymize or keep. With pseudonymize, free-text columns are redacted instead. If null, the import only warns. <see cref="PersonalColumns"/> overrides the default for single columns.</summary>
+    /// <summary>
+    /// The default action for columns that look like personal data: drop, pseudonymize or keep. If the default action is to pseudonymize,
+    /// free-text columns are redacted instead. If no default action is set, the import only warns about personal data.
+    /// <see cref="PersonalColumns"/> overrides the default action for individual columns.
+    /// </summary>
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonalDataAction? PersonalData { get; init; }
 
-    /// <summary>The personal-data action for each named column. The dataset remembers these actions and applies them to later imports.</summary>
+    /// <summary>The personal-data action for each named column. The dataset remembers each column's action and applies it to later imports.</summary>
     [Id(41)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }

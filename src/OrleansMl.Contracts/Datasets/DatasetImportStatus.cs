@@ -7,11 +7,11 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetImportStatus")]
 public sealed record DatasetImportStatus
 {
-    /// <summary>The ID of the import's task, which <see cref="IWorkGrain"/> can cancel.</summary>
+    /// <summary>The ID of the background task that runs the import. To cancel the import, call <see cref="IWorkGrain"/> with the task ID.</summary>
     [Id(0)]
     public required string TaskId { get; init; }
 
-    /// <summary>Increases with every change.</summary>
+    /// <summary>A revision number that increases whenever the import's status changes.</summary>
     [Id(1)]
     public long Revision { get; init; }
 

@@ -15,7 +15,7 @@ public sealed record DatasetLineage
     [Id(1)]
     public required DatasetVersionId Input { get; init; }
 
-    /// <summary>The split that was scored; null for all rows.</summary>
+    /// <summary>The split that was scored, or null if all rows were scored.</summary>
     [Id(2)]
     public string? Split { get; init; }
 

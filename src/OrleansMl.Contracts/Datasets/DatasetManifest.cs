@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetManifest")]
 public sealed record DatasetManifest
 {
-    /// <summary>Name and version.</summary>
+    /// <summary>The dataset's name and version number.</summary>
     [Id(0)]
     public required DatasetVersionId Id { get; init; }
 
@@ -20,11 +20,14 @@ public sealed record DatasetManifest
     [Id(2)]
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
-    /// <summary>The files, in order. The shards that are new in this version have its number as their <see cref="DatasetShard.SinceVersion"/>.</summary>
+    /// <summary>
+    /// The version's shards (data files), in order. A shard that this version added has this version's number as its
+    /// <see cref="DatasetShard.SinceVersion"/>.
+    /// </summary>
     [Id(3)]
     public required IReadOnlyList<DatasetShard> Shards { get; init; }
 
-    /// <summary>How rows were split.</summary>
+    /// <summary>The policy by which the rows were assigned to the train, validation and test splits.</summary>
     [Id(4)]
     public required SplitPolicy Splits { get; init; }
 
@@ -36,7 +39,7 @@ public sealed record DatasetManifest
     [Id(6)]
     public required long Rows { get; init; }
 
-    /// <summary>Bytes of all shards.</summary>
+    /// <summary>The total size of the version's data files, in bytes.</summary>
     [Id(7)]
     public required long Bytes { get; init; }
 
@@ -52,15 +55,21 @@ public sealed record DatasetManifest
     [Id(10)]
     public DatasetLineage? Lineage { get; init; }
 
-    /// <summary>The parsing decisions made while reading the files (separator, decimal mark, column types, missing-value markers), one human-readable sentence per entry.</summary>
+    /// <summary>
+    /// The parsing decisions made while reading the files, such as the separator, decimal mark, column types and missing-value markers.
+    /// Each parsing decision is one human-readable sentence.
+    /// </summary>
     [Id(11)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The parsing options that the import used, such as the decimal mark. Later appends use them as defaults.</summary>
+    /// <summary>The parsing options that the import used, such as the decimal mark. Later appends use the stored parsing options as defaults.</summary>
     [Id(12)]
     public TableOptions? Form { get; init; }
 
-    /// <summary>The source files; null if the version was created another way or their content is unknown.</summary>
+    /// <summary>
+    /// The files from which the version was imported. The origin is null if the version was not created from files, or if the files'
+    /// content is unknown.
+    /// </summary>
     [Id(13)]
     public DatasetOrigin? Origin { get; init; }
 
@@ -72,12 +81,15 @@ public sealed record DatasetManifest
     [Id(15)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
-    /// <summary>The columns that look like personal data or were treated as such; null if there are none.</summary>
+    /// <summary>The columns that look like personal data or were treated as personal data. The list is null if no column was flagged or treated.</summary>
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }
 
-    /// <summary>The privacy policy, if the dataset is private. The manifest of a private dataset lists no shards or statistics, and its <see cref="Rows"/> is the public row count from the policy.</summary>
+    /// <summary>
+    /// The privacy policy, if the dataset is private. The manifest of a private dataset lists no data files or statistics. For a private
+    /// dataset, <see cref="Rows"/> is the row count that the privacy policy declares public.
+    /// </summary>
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyPolicy? Policy { get; init; }

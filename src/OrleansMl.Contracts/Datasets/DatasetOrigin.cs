@@ -12,29 +12,35 @@ public sealed record DatasetOrigin
     [Id(0)]
     public required string Hash { get; init; }
 
-    /// <summary>The source files. Their content is not stored.</summary>
+    /// <summary>The content hashes of the source files. The source files themselves are not stored.</summary>
     [Id(1)]
     public IReadOnlyList<ArtifactId> Files { get; init; } = [];
 
-    /// <summary>The dataset versions that were joined to create this one; empty if it was read from files.</summary>
+    /// <summary>The dataset versions that were joined to create this version. The list is empty if this version was imported from files.</summary>
     [Id(2)]
     public IReadOnlyList<DatasetVersionId> Datasets { get; init; } = [];
 
-    /// <summary>For rows that were joined with features: the time column of the point-in-time join.</summary>
+    /// <summary>The time column that the point-in-time join used, if the rows were joined with features.</summary>
     [Id(10)]
     public string? Time { get; init; }
 
-    /// <summary>The names and sizes of <see cref="Files"/>; null when they were not recorded.</summary>
+    /// <summary>The names and sizes of the source <see cref="Files"/>, or null if the import did not record them.</summary>
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ImportedFile>? Sources { get; init; }
 
-    /// <summary>For a dataset that labeling functions labeled: the lineage IDs of everything that the labels depend on, including the labeling definition and the source dataset.</summary>
+    /// <summary>
+    /// The lineage IDs of everything that the dataset's labels depend on, including the labeling definition and the source dataset. The IDs
+    /// are set only if labeling functions produced the labels.
+    /// </summary>
     [Id(37)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? LabelingInputs { get; init; }
 
-    /// <summary>For a cleaned copy that <c>oml dataset screen</c> saved: the original version, which still contains the suspect rows.</summary>
+    /// <summary>
+    /// The original dataset version, if this version is a cleaned copy that <c>oml dataset screen</c> saved. The original version still
+    /// contains the rows that screening flagged as mislabeled or poisoned.
+    /// </summary>
     [Id(36)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DatasetVersionId? ScreenedFrom { get; init; }

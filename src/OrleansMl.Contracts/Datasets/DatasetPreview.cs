@@ -6,7 +6,7 @@ public sealed record DatasetPreview
     /// <summary>The version.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The number of rows skipped.</summary>
+    /// <summary>The number of rows that were skipped before the first row of the preview.</summary>
     public long Offset { get; init; }
 
     /// <summary>The rows.</summary>

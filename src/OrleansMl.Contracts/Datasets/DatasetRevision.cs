@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Marks a commit that rearranges rows that were imported earlier, for example to add the rows of an unblocked version.</summary>
+/// <summary>Marks a commit that rearranges previously imported rows, for example to restore the rows of a version that has been unblocked.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetRevision")]
 public sealed record DatasetRevision
 {
-    /// <summary>The decisions to block or unblock earlier versions. They are stored atomically with the new version.</summary>
+    /// <summary>The decisions to block or unblock earlier versions. The decisions are stored atomically with the new dataset version.</summary>
     [Id(0)]
     public required IReadOnlyList<DatasetVerdict> Verdicts { get; init; }
 }

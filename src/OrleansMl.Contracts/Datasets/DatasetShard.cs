@@ -2,7 +2,11 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>One Parquet file of rows. Its last column <c>__split</c> (INT32) gives each row's split: 0 train, 1 validation, 2 test. A shard that was imported from text files also records each row's line number in <c>__line</c> (INT64) and its file in <c>__file</c> (STRING). Those two columns come before <c>__split</c>.</summary>
+/// <summary>
+/// One Parquet file that holds rows of a dataset. The file's last column, <c>__split</c> (INT32), gives each row's split: 0 for train, 1
+/// for validation and 2 for test. A shard that was imported from text files records each row's line number in <c>__line</c> (INT64) and its
+/// source file in <c>__file</c> (STRING). The columns <c>__line</c> and <c>__file</c> come before <c>__split</c>.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetShard")]
 public sealed record DatasetShard
@@ -23,24 +27,36 @@ public sealed record DatasetShard
     [Id(3)]
     public required int SinceVersion { get; init; }
 
-    /// <summary>In a dataset that was joined with features: the version in which this shard's rows were added to the source dataset.</summary>
+    /// <summary>
+    /// The version of the source dataset that added this shard's rows. The source version is set only if the dataset was created by joining
+    /// features to a source dataset.
+    /// </summary>
     [Id(10)]
     public int? SourceVersion { get; init; }
 
-    /// <summary>The version in which these rows were originally imported; null if it equals <see cref="SinceVersion"/>. The two versions differ for rows that were blocked and later restored.</summary>
+    /// <summary>
+    /// The dataset version in which the shard's rows were originally imported, or null if that version equals <see cref="SinceVersion"/>.
+    /// <c>ImportedIn</c> differs from <see cref="SinceVersion"/> when rows were blocked and later restored in a newer version.
+    /// </summary>
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ImportedIn { get; init; }
 
-    /// <summary>For appended rows: the units that differ from <see cref="DatasetColumn.Unit"/>, by column name. An empty string means plain numbers. Null if no unit differs.</summary>
+    /// <summary>
+    /// The units of appended rows, by column name, for the columns whose unit differs from <see cref="DatasetColumn.Unit"/>. An empty
+    /// string means that the column's appended numbers had no unit. The dictionary is null if no column's unit differs.
+    /// </summary>
     [Id(30)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Units { get; init; }
 
-    /// <summary>Returns the version whose import read these rows.</summary>
+    /// <summary>Returns the dataset version in which the shard's rows were originally imported.</summary>
     public int GetImportVersion() => ImportedIn ?? SinceVersion;
 
-    /// <summary>Compares all properties except <see cref="Units"/>, which the import version determines.</summary>
+    /// <summary>
+    /// Compares two shards by all properties except <see cref="Units"/>. Comparing units is unnecessary, because shards from the same
+    /// import have the same units.
+    /// </summary>
     public bool Equals(DatasetShard? other) =>
         other is not null
         && Artifact.Equals(other.Artifact)

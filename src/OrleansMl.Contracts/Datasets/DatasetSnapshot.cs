@@ -12,7 +12,7 @@ public sealed record DatasetSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Newest version that is not blocked; 0 when there is none.</summary>
+    /// <summary>The newest version that is not blocked, or 0 if the dataset has no unblocked version.</summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
 
@@ -20,7 +20,7 @@ public sealed record DatasetSnapshot
     [Id(2)]
     public required IReadOnlyList<int> Versions { get; init; }
 
-    /// <summary>The holds that prevent versions from being deleted.</summary>
+    /// <summary>The references from runs and model versions that prevent dataset versions from being deleted.</summary>
     [Id(3)]
     public IReadOnlyList<DatasetHold> Holds { get; init; } = [];
 
@@ -32,21 +32,24 @@ public sealed record DatasetSnapshot
     [Id(5)]
     public string? Expectations { get; init; }
 
-    /// <summary>The verdicts on validated versions.</summary>
+    /// <summary>The decision to block or accept each version that was validated.</summary>
     [Id(6)]
     public IReadOnlyList<DatasetVerdict> Verdicts { get; init; } = [];
 
-    /// <summary>In the response to blocking or unblocking a version: the effect on the dataset's rows. Otherwise null.</summary>
+    /// <summary>
+    /// A description of how blocking or unblocking a version affected the dataset's rows. The note is set only in the response to a block
+    /// or unblock request.
+    /// </summary>
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
 
-    /// <summary>The actions for personal data that imports apply, by column; null if there are none.</summary>
+    /// <summary>The personal-data action that imports apply to each column, by column name. The dictionary is null if no column has an action.</summary>
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }
 
-    /// <summary>The privacy budget; null if the dataset was never private. A private dataset has no <see cref="Latest"/>.</summary>
+    /// <summary>The dataset's privacy budget, or null if the dataset was never private. While a dataset is private, <see cref="Latest"/> is null.</summary>
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.DatasetPrivacy? Privacy { get; init; }

@@ -2,7 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>A dataset's summary in the catalogue, serialized with <see cref="ContractsJson"/>. The counts describe its latest version.</summary>
+/// <summary>
+/// A dataset's summary in the catalogue, serialized with <see cref="ContractsJson"/>. The row, byte and column counts describe the
+/// dataset's latest version.
+/// </summary>
 public sealed record DatasetSummary
 {
     /// <summary>The dataset's name.</summary>
@@ -14,16 +17,16 @@ public sealed record DatasetSummary
     /// <summary>The number of versions.</summary>
     public required int Versions { get; init; }
 
-    /// <summary>Rows in all splits.</summary>
+    /// <summary>The total number of rows in all splits.</summary>
     public required long Rows { get; init; }
 
-    /// <summary>Bytes of all shards.</summary>
+    /// <summary>The total size of the latest version's data files, in bytes.</summary>
     public required long Bytes { get; init; }
 
     /// <summary>The number of columns.</summary>
     public required int Columns { get; init; }
 
-    /// <summary>Rows by split.</summary>
+    /// <summary>The number of rows in each split.</summary>
     public IReadOnlyDictionary<string, long> Splits { get; init; } = new Dictionary<string, long>();
 
     /// <summary>A human-readable description of the latest version's source; at most 500 characters.</summary>
@@ -39,7 +42,7 @@ public sealed record DatasetSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrivate { get; init; }
 
-    /// <summary>The versions that are blocked, in ascending order; null if there are none.</summary>
+    /// <summary>The versions that are blocked, in ascending order. The list is null if no version is blocked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<int>? BlockedVersions { get; init; }
 }

@@ -13,7 +13,7 @@ public sealed record DatasetVerdict
     [Id(1)]
     public required bool IsBlocked { get; init; }
 
-    /// <summary>The anomalies found by validation, blocking ones first.</summary>
+    /// <summary>The anomalies that validation found. Anomalies that block the version are listed first.</summary>
     [Id(2)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
@@ -29,7 +29,7 @@ public sealed record DatasetVerdict
     [Id(5)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>Says which columns validation could not check for drift, and why; null if there were none.</summary>
+    /// <summary>A note that says which columns could not be checked for drift, and why. The note is null if no column was left unchecked.</summary>
     [Id(6)]
     public string? Note { get; init; }
 }

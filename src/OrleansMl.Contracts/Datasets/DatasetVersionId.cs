@@ -26,7 +26,7 @@ public readonly record struct DatasetVersionId : IParsable<DatasetVersionId>
     public int Version { get; }
 
     /// <summary>Parses <c>name@version</c>.</summary>
-    /// <exception cref="FormatException">The string has another format.</exception>
+    /// <exception cref="FormatException">The string is not of the form <c>name@version</c>.</exception>
     public static DatasetVersionId Parse(string s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out var id)
             ? id
@@ -34,7 +34,7 @@ public readonly record struct DatasetVersionId : IParsable<DatasetVersionId>
                 $"'{s}' is not a dataset version: expected name@version, for example fashion@1."
             );
 
-    /// <summary>Parses <c>name@version</c>; returns false if the string has another format.</summary>
+    /// <summary>Parses a dataset version ID, and returns false if the string is not of the form <c>name@version</c>.</summary>
     public static bool TryParse(
         [NotNullWhen(true)] string? s,
         IFormatProvider? provider,

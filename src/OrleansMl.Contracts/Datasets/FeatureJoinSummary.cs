@@ -2,30 +2,33 @@ using System.Globalization;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>How scored rows got their features, and how many of them lack feature values.</summary>
+/// <summary>A summary of how feature values were joined to the scored rows, and of how many rows lack feature values.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureJoinSummary")]
 public sealed record FeatureJoinSummary
 {
     private const int MaxNamed = 5;
 
-    /// <summary>The model's time column; null: it has none.</summary>
+    /// <summary>The model's time column, or null if the model has no time column.</summary>
     [Id(0)]
     public string? TimeColumn { get; init; }
 
-    /// <summary>Rows that got the values that were known at their own timestamp.</summary>
+    /// <summary>The number of rows that received the feature values that were known at the row's own timestamp.</summary>
     [Id(1)]
     public long PointInTimeRows { get; init; }
 
-    /// <summary>Rows that got the latest values, because they do not carry the time column.</summary>
+    /// <summary>The number of rows that received the latest feature values, because the input had no time column to look up earlier values by.</summary>
     [Id(2)]
     public long LatestRows { get; init; }
 
-    /// <summary>The number of rows with an empty cell in the time column. The time-dependent features of these rows are missing, as they are in training.</summary>
+    /// <summary>
+    /// The number of rows with an empty cell in the time column. A row without a timestamp gets missing values for its time-dependent
+    /// features, just as in training.
+    /// </summary>
     [Id(3)]
     public long EmptyTimeRows { get; init; }
 
-    /// <summary>Rows in which at least one feature has no value.</summary>
+    /// <summary>The number of rows in which at least one feature has no value.</summary>
     [Id(4)]
     public long MissingRows { get; init; }
 
@@ -34,15 +37,24 @@ public sealed record FeatureJoinSummary
     public IReadOnlyDictionary<string, long> MissingByFeature { get; init; } =
         new Dictionary<string, long>();
 
-    /// <summary>Feature columns that were already in the input. The feature store was used only to fill empty cells in these columns.</summary>
+    /// <summary>
+    /// The feature columns that the input already contained. In a column that the input supplied, the feature store filled only the empty
+    /// cells.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<string> Supplied { get; init; } = [];
 
-    /// <summary>For a single request: the values that replaced missing features, by column. When a table is scored, imputed features are listed with the other imputed columns instead.</summary>
+    /// <summary>
+    /// The values that were imputed for missing features in a single prediction request, by column name. When a whole table is scored,
+    /// imputed features are reported together with the table's other imputed columns, not in this property.
+    /// </summary>
     [Id(10)]
     public IReadOnlyDictionary<string, string>? ImputedValues { get; init; }
 
-    /// <summary>For a single request: the entity keys that are absent or empty in a row with missing features; null if there are none.</summary>
+    /// <summary>
+    /// The entity keys that a single prediction request omitted or left empty in a row with missing features. The list is null if no entity
+    /// key was missing.
+    /// </summary>
     [Id(11)]
     public IReadOnlyList<string>? MissingKeys { get; init; }
 

@@ -9,7 +9,7 @@ namespace OrleansMl.Contracts.Datasets;
 [GrainResource(ResourceKind.Dataset)]
 public interface IDatasetGrain : IGrainWithStringKey
 {
-    /// <summary>Creates the next version and returns its manifest once it is durable.</summary>
+    /// <summary>Creates the next dataset version, and returns its manifest after the version has been stored durably.</summary>
     [Alias("Commit")]
     Task<DatasetManifest> CommitAsync(DatasetCommit commit, CancellationToken cancellationToken);
 
@@ -18,33 +18,42 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<DatasetSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the manifest of a version (null for the latest), or null if the version does not exist.</summary>
+    /// <summary>
+    /// Returns the manifest of a dataset version, or null if the version does not exist. Pass null as the version to get the latest
+    /// version's manifest.
+    /// </summary>
     /// <exception cref="AccessRefusedException">The dataset is private.</exception>
     [ClientAccess(Permission.Read, ClientScope.None)]
     [Alias("GetVersion")]
     Task<DatasetManifest?> GetVersionAsync(int? version, CancellationToken cancellationToken);
 
-    /// <summary>Stores the expectations against which subsequent imports are validated. Null disables validation.</summary>
+    /// <summary>
+    /// Stores the expectations against which later imports are validated. Passing null instead of an expectations document disables
+    /// validation.
+    /// </summary>
     /// <exception cref="InvalidInputException">The document is invalid; the details give each error's location.</exception>
-    /// <exception cref="NotFoundException">No such dataset.</exception>
+    /// <exception cref="NotFoundException">The dataset does not exist.</exception>
     [Alias("Expect")]
     Task<DatasetSnapshot> ExpectAsync(string? document, CancellationToken cancellationToken);
 
     /// <summary>Blocks or unblocks a version. A blocked version is stored, but appends and requests for the latest version skip it.</summary>
-    /// <exception cref="NotFoundException">No such version.</exception>
+    /// <exception cref="NotFoundException">The dataset version does not exist.</exception>
     [Alias("Judge")]
     Task<DatasetSnapshot> JudgeAsync(DatasetVerdict verdict, CancellationToken cancellationToken);
 
-    /// <summary>Records that a run or model version depends on a dataset version, which prevents its deletion.</summary>
+    /// <summary>Records that a run or model version depends on a dataset version, so that the dataset version cannot be deleted.</summary>
     [Alias("Hold")]
     Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken);
 
-    /// <summary>Releases a hold; does nothing if the hold does not exist.</summary>
+    /// <summary>
+    /// Removes the record that a run or model version depends on this dataset. The call has no effect if no dependency is recorded for the
+    /// given holder.
+    /// </summary>
     [Alias("Release")]
     Task ReleaseAsync(string holder, CancellationToken cancellationToken);
 
     /// <summary>Deletes a version, or all versions if the version is null.</summary>
-    /// <exception cref="ConflictException">The version is held; the message names the holders.</exception>
+    /// <exception cref="ConflictException">A run or model version still uses the dataset version. The error message names the runs and model versions that use the dataset version.</exception>
     [ClientAccess(
         Permission.Operate,
         ClientScope.None,
@@ -54,12 +63,18 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Delete")]
     Task DeleteAsync(int? version, CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="GetVersionAsync"/>, but returns the public view of a private dataset: its schema and policy.</summary>
+    /// <summary>
+    /// Returns a version's manifest, like <see cref="GetVersionAsync"/>. For a private dataset, the manifest contains only the public
+    /// parts: the schema and the privacy policy.
+    /// </summary>
     [ClientAccess(Permission.Read, ClientScope.None)]
     [Alias("GetPublicVersion")]
     Task<DatasetManifest?> GetPublicVersionAsync(int? version, CancellationToken cancellationToken);
 
-    /// <summary>Makes the dataset private or changes its policy; null lifts the protection. The dataset need not exist yet.</summary>
+    /// <summary>
+    /// Makes the dataset private or changes its privacy policy. Passing null as the policy removes the dataset's privacy protection. You
+    /// can set the privacy policy before the dataset exists.
+    /// </summary>
     /// <exception cref="InvalidInputException">The policy is invalid.</exception>
     /// <exception cref="ConflictException">The dataset was already used without differential privacy, or the new privacy budget is smaller than the amount already spent.</exception>
     [ClientAccess(
@@ -74,7 +89,10 @@ public interface IDatasetGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Charges a run to the privacy budget, durably. Repeating a charge spends nothing more.</summary>
+    /// <summary>
+    /// Deducts a run's privacy cost from the dataset's privacy budget, and stores the charge durably. Repeating the same charge does not
+    /// spend any more of the budget.
+    /// </summary>
     /// <exception cref="ConflictException">The remaining budget is too small.</exception>
     [Alias("Charge")]
     Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
@@ -88,7 +106,10 @@ public interface IDatasetGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns the complete manifest of the latest version, even of a private dataset. Only the importer may call this, to append rows.</summary>
+    /// <summary>
+    /// Returns the complete manifest of the latest version, even if the dataset is private. Only the importer may call this method, because
+    /// it needs the complete manifest to append rows.
+    /// </summary>
     [Alias("GetAppendParent")]
     Task<DatasetManifest?> GetAppendParentAsync(CancellationToken cancellationToken);
 }

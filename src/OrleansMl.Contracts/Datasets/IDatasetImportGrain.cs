@@ -5,19 +5,26 @@ namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>
 /// Imports files into a dataset, whose name is the grain key. The import has the same validation, type inference and report as
-/// <c>POST /api/v1/datasets/{name}/import</c>. Upload each file in chunks, submit the chunks' IDs, and wait. Every call can be repeated, on
-/// any silo. The package OrleansMl.Client has extension methods that upload, submit and wait in one call.
+/// <c>POST /api/v1/datasets/{name}/import</c>. To import files, upload each file in chunks, submit the chunks' IDs, and wait for the import
+/// to finish. Every call to this grain is safe to retry, even on a different silo. The package OrleansMl.Client has extension methods that
+/// upload, submit and wait in one call.
 /// </summary>
 [Alias("oml.IDatasetImportGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Dataset)]
 public interface IDatasetImportGrain : IGrainWithStringKey
 {
-    /// <summary>The maximum size of a chunk in bytes. Larger messages would delay the other calls on their connection.</summary>
+    /// <summary>
+    /// The maximum size of a chunk in bytes. The chunk size is limited because a larger message would delay other calls on the same
+    /// connection.
+    /// </summary>
     const int MaxChunkBytes = 2 << 20;
 
-    /// <summary>Stores a chunk and returns its ID. The ID is valid only for this dataset, and expires when an import that uses the chunk ends.</summary>
-    /// <param name="chunk">1 to <see cref="MaxChunkBytes"/> bytes of a file, which can be split at any position.</param>
+    /// <summary>
+    /// Stores a chunk of a file and returns the chunk's ID. A chunk ID is valid only for this dataset. A chunk ID expires at the end of an
+    /// import that uses the chunk.
+    /// </summary>
+    /// <param name="chunk">The next part of a file, from 1 to <see cref="MaxChunkBytes"/> bytes long. A file can be split into chunks at any position.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The chunk is empty or too large, or the key is not a valid dataset name.</exception>
     [Alias("Upload")]
@@ -25,8 +32,8 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     Task<ArtifactId> UploadAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Submits an import, which is durable when this returns. Repeating the call returns the same import. To restart an import that failed or
-    /// was cancelled, upload its chunks again first.
+    /// Submits an import, and returns after the submission has been stored durably. Repeating the same submission returns the existing
+    /// import. To restart an import that failed or was cancelled, upload its chunks again before you resubmit it.
     /// </summary>
     /// <param name="files">The files, all in the same format.</param>
     /// <param name="options">The import options. <see cref="DatasetImportOptions.CommandId"/> is required.</param>
@@ -41,9 +48,12 @@ public interface IDatasetImportGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Waits until the import's revision differs from the one seen, or for about 15 seconds. Throws the error of a failed import.</summary>
+    /// <summary>
+    /// Waits up to about 15 seconds for the import's revision number to differ from <c>seen</c>. If the import has failed, the call throws
+    /// the import's error.
+    /// </summary>
     /// <param name="taskId">The import's <see cref="DatasetImportStatus.TaskId"/>.</param>
-    /// <param name="seen">The last <see cref="DatasetImportStatus.Revision"/> received.</param>
+    /// <param name="seen">The last <see cref="DatasetImportStatus.Revision"/> that the caller received.</param>
     /// <param name="cancellationToken">Cancels the wait; the import continues.</param>
     /// <exception cref="InvalidInputException">A file is malformed or does not match the dataset; the message gives the location.</exception>
     /// <exception cref="NotFoundException">The dataset has no such import, or no version to append to.</exception>

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>A file as it was when it was imported.</summary>
+/// <summary>The name, hash and size that a source file had when it was imported.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ImportedFile")]
 public sealed record ImportedFile
@@ -11,11 +11,11 @@ public sealed record ImportedFile
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The SHA-256 of its content.</summary>
+    /// <summary>The SHA-256 hash of the file's content.</summary>
     [Id(1)]
     public required ArtifactId Content { get; init; }
 
-    /// <summary>Its size in bytes.</summary>
+    /// <summary>The file's size in bytes.</summary>
     [Id(2)]
     public required long Bytes { get; init; }
 }

@@ -9,7 +9,7 @@ public sealed record QuantilePoint
     [Id(0)]
     public required double Value { get; init; }
 
-    /// <summary>The number of values less than or equal to this value.</summary>
+    /// <summary>The number of the column's values that are less than or equal to <see cref="Value"/>.</summary>
     [Id(1)]
     public required long Rank { get; init; }
 }

@@ -5,12 +5,15 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.SplitKind")]
 public enum SplitKind
 {
-    /// <summary>By a hash of the row's content and the seed. A row's split does not depend on the other rows.</summary>
+    /// <summary>
+    /// Each row is assigned to a split by a hash of the row's content and the seed. With hashing, a row's split does not depend on any
+    /// other row.
+    /// </summary>
     Hash = 0,
 
-    /// <summary>At random: a row's split depends on the seed and the row's position, not on its content.</summary>
+    /// <summary>Each row is assigned to a split at random, based on the seed and the row's position rather than its content.</summary>
     Random = 1,
 
-    /// <summary>Specified by the source, through separate files or a column.</summary>
+    /// <summary>The source data specifies each row's split, through separate files or a column.</summary>
     Given = 2,
 }

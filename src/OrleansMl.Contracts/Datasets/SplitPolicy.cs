@@ -5,19 +5,25 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.SplitPolicy")]
 public sealed record SplitPolicy
 {
-    /// <summary>The method.</summary>
+    /// <summary>The method of assigning rows to splits.</summary>
     [Id(0)]
     public SplitKind Kind { get; init; }
 
-    /// <summary>Seed of the hash or sequence.</summary>
+    /// <summary>The seed of the hash function or random sequence that assigns rows to splits.</summary>
     [Id(1)]
     public long Seed { get; init; } = 42;
 
-    /// <summary>The fraction of rows used for validation (excluding rows that the source marks as test rows), from 0 to less than 1.</summary>
+    /// <summary>
+    /// The fraction of rows used for validation, at least 0 and below 1. Rows that the source data marks as test rows do not count towards
+    /// the validation fraction.
+    /// </summary>
     [Id(2)]
     public double Validation { get; init; } = 0.1;
 
-    /// <summary>The fraction of rows used for testing, from 0 to less than 1; ignored if the source specifies its test rows.</summary>
+    /// <summary>
+    /// The fraction of rows used for testing, at least 0 and below 1. The test fraction is ignored if the source data specifies its own
+    /// test rows.
+    /// </summary>
     [Id(3)]
     public double Test { get; init; } = 0.1;
 
@@ -25,29 +31,35 @@ public sealed record SplitPolicy
     [Id(4)]
     public string? StratifyBy { get; init; }
 
-    /// <summary>For splits specified by the source: the column that names each row's split.</summary>
+    /// <summary>The column that names each row's split, if the source data specifies the splits.</summary>
     [Id(5)]
     public string? Column { get; init; }
 
     /// <summary>
-    /// The column that holds each row's event time. Validation and test rows are later than the training rows, and
-    /// rows with equal timestamps are in the same split. Null if the dataset has no time column.
+    /// The column that holds each row's event time, or null if the dataset has no time column. With a time column, validation and test rows
+    /// are later than the training rows. Rows with equal timestamps are always in the same split.
     /// </summary>
     [Id(6)]
     public string? Time { get; init; }
 
     /// <summary>
-    /// The column that identifies each row's entity, such as a customer or a patient. All rows of a group are in the
-    /// same split and the same cross-validation fold. Null if the dataset has no group column.
+    /// The column that identifies each row's group, such as a customer or a patient. All rows of a group are in the same split and the same
+    /// cross-validation fold. The value is null if the dataset has no group column.
     /// </summary>
     [Id(7)]
     public string? Group { get; init; }
 
-    /// <summary>Where the training split ends, if the dataset is split by time or by group. Set by the importer; a value in a request is ignored.</summary>
+    /// <summary>
+    /// The boundary at which the training split ends, if the dataset is split by time or by group. The importer computes the boundary and
+    /// ignores any value given in a request.
+    /// </summary>
     [Id(8)]
     public SplitBoundary? TrainUntil { get; init; }
 
-    /// <summary>Where the validation split ends and the test split begins. Set like <see cref="TrainUntil"/>.</summary>
+    /// <summary>
+    /// The boundary at which the validation split ends and the test split begins. The importer computes this boundary, as it does
+    /// <see cref="TrainUntil"/>.
+    /// </summary>
     [Id(9)]
     public SplitBoundary? ValidationUntil { get; init; }
 }

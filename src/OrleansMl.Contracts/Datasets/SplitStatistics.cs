@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.SplitStatistics")]
 public sealed record SplitStatistics
 {
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>.</summary>
+    /// <summary>The split's name: <c>train</c>, <c>validation</c> or <c>test</c>.</summary>
     [Id(0)]
     public required string Split { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record SplitStatistics
     [Id(1)]
     public required long Rows { get; init; }
 
-    /// <summary>One entry per column, in schema order.</summary>
+    /// <summary>The statistics of each column, in schema order.</summary>
     [Id(2)]
     public required IReadOnlyList<ColumnStatistics> Columns { get; init; }
 }

@@ -1,15 +1,18 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Options for parsing a table. A property that is null is detected automatically.</summary>
+/// <summary>Options for parsing a table. Any option that is left null is detected automatically from the file.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TableOptions")]
 public sealed record TableOptions
 {
-    /// <summary>The name of the text encoding: <c>utf-8</c>, <c>utf-16</c>, <c>windows-1252</c>, …</summary>
+    /// <summary>The name of the text encoding, such as <c>utf-8</c>, <c>utf-16</c> or <c>windows-1252</c>.</summary>
     [Id(0)]
     public string? Encoding { get; init; }
 
-    /// <summary>The field separator: one character, or <c>comma</c>, <c>semicolon</c>, <c>tab</c>, <c>pipe</c>, <c>space</c> (any number of spaces) or <c>none</c>.</summary>
+    /// <summary>
+    /// The field separator, given as one character or by name. The separator names are <c>comma</c>, <c>semicolon</c>, <c>tab</c>,
+    /// <c>pipe</c>, <c>space</c> (any number of spaces) and <c>none</c>.
+    /// </summary>
     [Id(1)]
     public string? Separator { get; init; }
 
@@ -25,7 +28,10 @@ public sealed record TableOptions
     [Id(4)]
     public bool? Header { get; init; }
 
-    /// <summary>The column names, in file order. If you set names, the file is assumed to have no header line. To replace the names in an existing header line, also set <see cref="Header"/> to true.</summary>
+    /// <summary>
+    /// The column names, in file order. If you set column names, the file is assumed to have no header line. To replace the names in an
+    /// existing header line, set both <c>Names</c> and <see cref="Header"/> = true.
+    /// </summary>
     [Id(5)]
     public IReadOnlyList<string>? Names { get; init; }
 
@@ -33,15 +39,22 @@ public sealed record TableOptions
     [Id(6)]
     public int? SkipLines { get; init; }
 
-    /// <summary>Additional missing-value markers for every column. The default markers (<c>NA</c>, <c>N/A</c>, <c>NULL</c>, <c>-</c>, …) apply to numbers, dates and booleans; the least ambiguous ones also apply to strings.</summary>
+    /// <summary>
+    /// Additional strings that mark a missing value in any column. The default markers, such as <c>NA</c>, <c>N/A</c>, <c>NULL</c> and
+    /// <c>-</c>, apply to number, date and boolean columns. Text columns use only the default markers that are least likely to be real
+    /// values.
+    /// </summary>
     [Id(7)]
     public IReadOnlyList<string>? Missing { get; init; }
 
-    /// <summary>If true, markers such as <c>NA</c> are ordinary values in text columns (<c>NA</c> may mean Namibia). A text cell is then missing only if it is empty or listed in <see cref="Missing"/>.</summary>
+    /// <summary>
+    /// Whether missing-value markers such as <c>NA</c> are kept as ordinary values in text columns, where <c>NA</c> may mean Namibia. If
+    /// <c>KeepWords</c> is true, a text cell is missing only if it is empty or listed in <see cref="Missing"/>.
+    /// </summary>
     [Id(9)]
     public bool? KeepWords { get; init; }
 
-    /// <summary>The sheet of a workbook, by name.</summary>
+    /// <summary>The name of the workbook sheet to import.</summary>
     [Id(8)]
     public string? Sheet { get; init; }
 }

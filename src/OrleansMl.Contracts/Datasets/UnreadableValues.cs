@@ -9,11 +9,11 @@ public sealed record UnreadableValues
     [Id(0)]
     public required string Column { get; init; }
 
-    /// <summary>The number of values.</summary>
+    /// <summary>The number of values that could not be converted.</summary>
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>The first of the values as JSON, shortened to 40 characters.</summary>
+    /// <summary>The first value that could not be converted, written as JSON and shortened to 40 characters.</summary>
     [Id(2)]
     public required string Example { get; init; }
 }

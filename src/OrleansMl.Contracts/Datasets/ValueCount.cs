@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.ValueCount")]
 public sealed record ValueCount
 {
-    /// <summary>The value as a string; integers and booleans use the invariant format.</summary>
+    /// <summary>The value as a string. Integers and booleans are formatted with the invariant culture.</summary>
     [Id(0)]
     public required string Value { get; init; }
 

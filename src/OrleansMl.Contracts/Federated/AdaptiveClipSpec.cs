@@ -13,13 +13,19 @@ public sealed record AdaptiveClipSpec
     [Range(0, 1, Above = true, Below = true)]
     public double Quantile { get; init; } = 0.5;
 
-    /// <summary>The adaptation rate: the factor in the exponent of the geometric update.</summary>
+    /// <summary>
+    /// The rate at which the clipping norm adapts. The clipping norm is multiplied by an exponential factor after each round, and the rate
+    /// scales that factor's exponent.
+    /// </summary>
     [Id(1)]
     [Key("The rate at which the clipping norm (clip) adapts.")]
     [Range(0, 10, Above = true)]
     public double Rate { get; init; } = 0.2;
 
-    /// <summary>The standard deviation of the noise added to the count of unclipped updates; 0 means 1/20 of the cohort size.</summary>
+    /// <summary>
+    /// The standard deviation of the noise that is added to the count of unclipped updates. A value of 0 sets the standard deviation to
+    /// 1/20 of the cohort size.
+    /// </summary>
     [Id(2)]
     [Key(
         "Standard deviation of the noise added to the count of unclipped updates. If set to 0, the standard deviation is 1/20 of the cohort size."

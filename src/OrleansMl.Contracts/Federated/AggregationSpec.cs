@@ -1,11 +1,14 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The rule that aggregates a round's updates into one.</summary>
+/// <summary>The rule that aggregates the device updates of a round into a single update.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AggregationSpec")]
 public sealed record AggregationSpec
 {
-    /// <summary><c>mean</c>, <c>median</c>, <c>trimmed_mean</c>, <c>krum</c>, <c>multi_krum</c>, <c>bulyan</c> or <c>geometric_median</c>.</summary>
+    /// <summary>
+    /// The name of the aggregation rule: <c>mean</c>, <c>median</c>, <c>trimmed_mean</c>, <c>krum</c>, <c>multi_krum</c>, <c>bulyan</c> or
+    /// <c>geometric_median</c>.
+    /// </summary>
     [Id(0)]
     public string Rule { get; init; } = "mean";
 

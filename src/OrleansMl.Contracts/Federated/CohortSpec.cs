@@ -7,7 +7,10 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.CohortSpec")]
 public sealed record CohortSpec
 {
-    /// <summary>The allowed values of each label. A device must have one of the allowed values for every listed label. If no labels are listed, all devices are eligible.</summary>
+    /// <summary>
+    /// The device labels that make a device eligible, with the allowed values of each label. A device must have one of the allowed values
+    /// for every listed label. If no labels are listed, all devices are eligible.
+    /// </summary>
     [Id(0)]
     [Key(
         "The allowed values for each device label. To be eligible, a device must have one of the allowed values for every listed label.",
@@ -25,13 +28,16 @@ public sealed record CohortSpec
     )]
     public CohortSelection Selection { get; init; }
 
-    /// <summary>The target number of updates, 1 or more.</summary>
+    /// <summary>The number of device updates that each round aims to collect, 1 or more.</summary>
     [Id(2)]
     [Key("The target number of updates.")]
     [Range(1, 10_000_000)]
     public int Size { get; init; } = 10;
 
-    /// <summary>The sampling probability of each device, above 0 and at most 1; only for <see cref="CohortSelection.Poisson"/>.</summary>
+    /// <summary>
+    /// The probability with which each device is sampled, above 0 and at most 1. The sampling probability applies only to
+    /// <see cref="CohortSelection.Poisson"/> selection.
+    /// </summary>
     [Id(3)]
     [Key(
         "The probability that each device is sampled. Applies only when 'selection' is 'poisson'.",

@@ -16,7 +16,7 @@ public sealed record CombinedRound
     [Id(1)]
     public required ArtifactId Base { get; init; }
 
-    /// <summary>The strategy's state for the next round, in safetensors format; null if it has none.</summary>
+    /// <summary>The server optimizer's state for the next round, in safetensors format. The state is null if the optimizer is stateless.</summary>
     [Id(2)]
     public ArtifactId? ServerState { get; init; }
 
@@ -24,7 +24,7 @@ public sealed record CombinedRound
     [Id(3)]
     public ArtifactId? Onnx { get; init; }
 
-    /// <summary>Euclidean norm of the change of the weights.</summary>
+    /// <summary>The Euclidean norm of the change that the round made to the weights.</summary>
     [Id(4)]
     public double UpdateNorm { get; init; }
 
@@ -32,11 +32,15 @@ public sealed record CombinedRound
     [Id(5)]
     public double ClipNorm { get; init; }
 
-    /// <summary>The metrics of the new weights on the central dataset.</summary>
+    /// <summary>The metrics of the new weights on the server's evaluation dataset.</summary>
     [Id(6)]
     public IReadOnlyList<Evaluation> Evaluations { get; init; } = [];
 
-    /// <summary>The means of the metrics that devices reported, such as <c>loss</c>, weighted by example count (capped at <see cref="LocalWork.MaxExamples"/>). Empty with differential privacy or secure aggregation.</summary>
+    /// <summary>
+    /// The weighted means of the metrics that devices reported, such as <c>loss</c>. Each device's metrics are weighted by its number of
+    /// examples, up to <see cref="LocalWork.MaxExamples"/>. Device metrics are empty if the job uses differential privacy or secure
+    /// aggregation.
+    /// </summary>
     [Id(7)]
     public IReadOnlyDictionary<string, double> DeviceMetrics { get; init; } =
         new Dictionary<string, double>();
@@ -45,13 +49,17 @@ public sealed record CombinedRound
     [Id(8)]
     public PrivacySpent? Privacy { get; init; }
 
-    /// <summary>The model's weights without the extra tensors in <see cref="Base"/>, such as SCAFFOLD's control variate. Null if there are no extra tensors, or if this round does not register a model version.</summary>
+    /// <summary>
+    /// The model's own weights, without extra tensors such as SCAFFOLD's control variate that <see cref="Base"/> also contains. The value
+    /// is null if there are no extra tensors, or if this round does not register a model version.
+    /// </summary>
     [Id(9)]
     public ArtifactId? Weights { get; init; }
 
     /// <summary>
-    /// The models of a multi-model job. Empty unless this round registers or evaluates them. In a multi-model job, <see cref="Onnx"/> and
-    /// <see cref="Weights"/> describe the first model, and <see cref="Evaluations"/> describes the model with the lowest loss.
+    /// The individual models of a job that trains several models. The list of models is empty unless this round registers or evaluates
+    /// them. In a job with several models, <see cref="Onnx"/> and <see cref="Weights"/> describe the first model, and
+    /// <see cref="Evaluations"/> describes the model with the lowest loss.
     /// </summary>
     [Id(10)]
     public IReadOnlyList<ClusterModel> Clusters { get; init; } = [];

@@ -6,18 +6,18 @@ public enum DenseActivation
     /// <summary>No activation.</summary>
     None = 0,
 
-    /// <summary>max(0, x).</summary>
+    /// <summary>The ReLU function, max(0, x).</summary>
     Relu = 1,
 
-    /// <summary>x·Φ(x), computed with the error function.</summary>
+    /// <summary>The GELU function, x·Φ(x), computed with the error function.</summary>
     Gelu = 2,
 
-    /// <summary>x·σ(x).</summary>
+    /// <summary>The SiLU function, x·σ(x).</summary>
     Silu = 3,
 
-    /// <summary>tanh x.</summary>
+    /// <summary>The hyperbolic tangent, tanh x.</summary>
     Tanh = 4,
 
-    /// <summary>1 / (1 + e⁻ˣ).</summary>
+    /// <summary>The sigmoid function, 1 / (1 + e⁻ˣ).</summary>
     Sigmoid = 5,
 }

@@ -9,11 +9,14 @@ public sealed record DenseNetwork
     [Id(0)]
     public required int Inputs { get; init; }
 
-    /// <summary>The factor by which raw inputs are first multiplied: one value for all inputs, or one per input.</summary>
+    /// <summary>
+    /// The factors by which the raw inputs are multiplied before the first layer. The list holds either one factor for all inputs or one
+    /// factor per input.
+    /// </summary>
     [Id(1)]
     public IReadOnlyList<double> Scale { get; init; } = [1];
 
-    /// <summary>The offset added after scaling: one value for all inputs, or one per input.</summary>
+    /// <summary>The offsets that are added to the inputs after scaling. The list holds either one offset for all inputs or one offset per input.</summary>
     [Id(2)]
     public IReadOnlyList<double> Shift { get; init; } = [0];
 

@@ -7,19 +7,22 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.FederatedEvaluationSpec")]
 public sealed record FederatedEvaluationSpec
 {
-    /// <summary>The central dataset; null: none.</summary>
+    /// <summary>The dataset on which the server evaluates the model, or null to disable evaluation on the server.</summary>
     [Id(0)]
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>.</summary>
+    /// <summary>The split of the evaluation dataset to use: <c>train</c>, <c>validation</c> or <c>test</c>.</summary>
     [Id(1)]
     public string Split { get; init; } = "test";
 
-    /// <summary>The number of rounds between central evaluations, 1 or more.</summary>
+    /// <summary>The number of rounds between evaluations on the server, 1 or more.</summary>
     [Id(2)]
     public int Every { get; init; } = 1;
 
-    /// <summary>The number of rounds between on-device evaluations of the base weights before training; 0 means never.</summary>
+    /// <summary>
+    /// The number of rounds between evaluations on the devices, or 0 to disable them. In an on-device evaluation, each device scores the
+    /// weights that it received before it trains.
+    /// </summary>
     [Id(3)]
     public int DevicesEvery { get; init; }
 }

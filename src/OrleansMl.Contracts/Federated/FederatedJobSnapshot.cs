@@ -20,7 +20,7 @@ public sealed record FederatedJobSnapshot
     [Id(2)]
     public long Revision { get; init; }
 
-    /// <summary>The number of the latest round, from 1; 0 if none has opened.</summary>
+    /// <summary>The number of the latest round, counted from 1. The round number is 0 if no round has started yet.</summary>
     [Id(3)]
     public int Round { get; init; }
 
@@ -60,7 +60,7 @@ public sealed record FederatedJobSnapshot
     [Id(12)]
     public bool PauseRequested { get; init; }
 
-    /// <summary>The reason why the job failed, or why it succeeded early.</summary>
+    /// <summary>The reason why the job failed, or why it finished successfully before its last round.</summary>
     [Id(13)]
     public string? Error { get; init; }
 
@@ -72,23 +72,26 @@ public sealed record FederatedJobSnapshot
     [Id(15)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>The number of devices that reached each step of the latest round, as in <see cref="RoundRecord.Steps"/>.</summary>
+    /// <summary>
+    /// The number of devices that reached each protocol step of the latest round. The devices are counted in the same way as in
+    /// <see cref="RoundRecord.Steps"/>.
+    /// </summary>
     [Id(16)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>The bytes of weights that devices downloaded, over all rounds.</summary>
+    /// <summary>The total size in bytes of the weights that devices downloaded in all rounds.</summary>
     [Id(17)]
     public long BytesDown { get; init; }
 
-    /// <summary>Bytes of updates that devices sent, over all rounds.</summary>
+    /// <summary>The total size in bytes of the updates that devices sent in all rounds.</summary>
     [Id(18)]
     public long BytesUp { get; init; }
 
-    /// <summary>The number of Poisson cohorts that were below the quorum and were sampled again.</summary>
+    /// <summary>The number of times that Poisson sampling selected fewer devices than a round needs, so that the devices had to be sampled again.</summary>
     [Id(19)]
     public int ResampledCohorts { get; init; }
 
-    /// <summary>The number of successful rounds, which is what <c>stop.rounds</c> counts; null if the silo runs an older release.</summary>
+    /// <summary>The number of successful rounds, or null if the silo runs an older release. Only successful rounds count towards <c>stop.rounds</c>.</summary>
     [Id(20)]
     public int? SucceededRounds { get; init; }
 }

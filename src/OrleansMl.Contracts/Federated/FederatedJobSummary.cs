@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The catalogue's summary of a federated job for lists, serialized as JSON with <see cref="ContractsJson"/>.</summary>
+/// <summary>
+/// A summary of a federated job, as shown in job lists. The catalogue stores the summary as JSON, serialized with
+/// <see cref="ContractsJson"/>.
+/// </summary>
 public sealed record FederatedJobSummary
 {
     /// <summary>The job's name.</summary>
@@ -14,7 +17,7 @@ public sealed record FederatedJobSummary
     /// <summary>The job's phase.</summary>
     public required FederatedJobPhase Phase { get; init; }
 
-    /// <summary>The number of the latest round; 0 if none has opened.</summary>
+    /// <summary>The number of the latest round, or 0 if no round has started yet.</summary>
     public int Round { get; init; }
 
     /// <summary>The number of successful rounds; null if an older release wrote the summary.</summary>

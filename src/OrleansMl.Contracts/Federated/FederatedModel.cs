@@ -7,11 +7,14 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.FederatedModel")]
 public sealed record FederatedModel
 {
-    /// <summary>The version that provides the initial weights; null if it is trained from <see cref="Config"/>.</summary>
+    /// <summary>The model version that provides the initial weights, or null if the initial model is trained from <see cref="Config"/>.</summary>
     [Id(0)]
     public ModelVersionId? Start { get; init; }
 
-    /// <summary>A training configuration from which a run named <c>JOB-start</c> trains the initial model.</summary>
+    /// <summary>
+    /// The training configuration for the initial model. A training run named <c>JOB-start</c>, where <c>JOB</c> is the job's name, trains
+    /// the initial model.
+    /// </summary>
     [Id(1)]
     public string? Config { get; init; }
 
@@ -19,15 +22,21 @@ public sealed record FederatedModel
     [Id(2)]
     public required string RegisterAs { get; init; }
 
-    /// <summary>The number of rounds between registered model versions. A version is always registered after the last round. With 0, only that final version is registered.</summary>
+    /// <summary>
+    /// The number of rounds between registered model versions, or 0 to register only the final version. A model version is always
+    /// registered after the last round.
+    /// </summary>
     [Id(3)]
     public int RegisterEvery { get; init; }
 
-    /// <summary>Patterns of parameters that stay on the device, for example <c>heads.*</c>.</summary>
+    /// <summary>Name patterns, such as <c>heads.*</c>, that select the model parameters that each device keeps for itself instead of sharing them.</summary>
     [Id(4)]
     public IReadOnlyList<string> Personal { get; init; } = [];
 
-    /// <summary>The number of models trained in parallel. Each device picks the one that fits its examples best; 1 means one model for all devices.</summary>
+    /// <summary>
+    /// The number of models that the job trains in parallel, or 1 to train a single model for all devices. With several models, each device
+    /// trains the model that fits its examples best.
+    /// </summary>
     [Id(5)]
     public int Clusters { get; init; } = 1;
 }

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The spec of a federated job: the parsed YAML and its source text. References are resolved at submission.</summary>
+/// <summary>
+/// The specification of a federated job, which holds both the parsed settings and the original YAML. The model and dataset references in
+/// the YAML are resolved when the job is submitted.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FederatedSpec")]
 public sealed record FederatedSpec
@@ -41,11 +44,11 @@ public sealed record FederatedSpec
     [Id(8)]
     public ScreeningSpec Screening { get; init; } = new();
 
-    /// <summary>Differential privacy; null: none.</summary>
+    /// <summary>The differential privacy settings, or null to train without differential privacy.</summary>
     [Id(9)]
     public PrivacySpec? Privacy { get; init; }
 
-    /// <summary>Secure aggregation; null: none.</summary>
+    /// <summary>The secure aggregation settings, or null if devices send their updates unmasked.</summary>
     [Id(10)]
     public SecureSpec? Secure { get; init; }
 
@@ -53,19 +56,19 @@ public sealed record FederatedSpec
     [Id(11)]
     public FederatedEvaluationSpec? Evaluation { get; init; }
 
-    /// <summary>When the job ends.</summary>
+    /// <summary>The conditions under which the job ends.</summary>
     [Id(12)]
     public required StoppingSpec Stop { get; init; }
 
-    /// <summary>When an alias moves to a registered version; null: never.</summary>
+    /// <summary>The rules for moving an alias to a model version that the job registers, or null to never move an alias.</summary>
     [Id(13)]
     public PromotionSpec? Promotion { get; init; }
 
-    /// <summary>When an accepted update is durable.</summary>
+    /// <summary>The point at which an accepted update is written to the database.</summary>
     [Id(14)]
     public UpdateDurability Durability { get; init; } = UpdateDurability.Group;
 
-    /// <summary>The seed for cohort sampling; 0 uses a system-generated seed for each round.</summary>
+    /// <summary>The seed for sampling each round's devices. If the seed is 0, the system generates a new seed for each round.</summary>
     [Id(15)]
     public long Seed { get; init; }
 

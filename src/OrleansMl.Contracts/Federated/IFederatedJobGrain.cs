@@ -9,9 +9,9 @@ namespace OrleansMl.Contracts.Federated;
 [GrainResource(ResourceKind.FederatedJob)]
 public interface IFederatedJobGrain : IGrainWithStringKey
 {
-    /// <summary>Submits the job; durable on return. Resubmitting the same spec yields the same job.</summary>
-    /// <exception cref="InvalidInputException">The spec is invalid, or its model cannot be trained this way.</exception>
-    /// <exception cref="NotFoundException">No such model version or dataset version.</exception>
+    /// <summary>Submits the job, and returns after the job has been stored durably. Submitting the same spec again returns the existing job.</summary>
+    /// <exception cref="InvalidInputException">The spec is invalid, or its model cannot be trained with the given federated settings.</exception>
+    /// <exception cref="NotFoundException">A model version or dataset version that the spec refers to does not exist.</exception>
     /// <exception cref="ConflictException">Another job has this name.</exception>
     [Alias("Submit")]
     Task<FederatedJobSnapshot> SubmitAsync(FederatedSpec spec, CancellationToken cancellationToken);
@@ -21,7 +21,10 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Waits until the job's revision differs from the given one, or for about 15 seconds. Returns the job, or null if it does not exist.</summary>
+    /// <summary>
+    /// Waits up to about 15 seconds for the job's revision number to differ from <c>seen</c>. Returns the job's current state, or null if
+    /// the job does not exist.
+    /// </summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read, ClientScope.Checked)]
     [Alias("Wait")]
@@ -37,7 +40,7 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     );
 
     /// <summary>Pauses the job after the open round ends.</summary>
-    /// <exception cref="NotFoundException">No such job.</exception>
+    /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="ConflictException">The job has ended.</exception>
     [ClientAccess(
         Permission.Train,
@@ -49,8 +52,8 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     Task<FederatedJobSnapshot> PauseAsync(CancellationToken cancellationToken);
 
     /// <summary>Resumes a paused, failed or cancelled job from its latest weights.</summary>
-    /// <exception cref="NotFoundException">No such job.</exception>
-    /// <exception cref="ConflictException">The job has succeeded.</exception>
+    /// <exception cref="NotFoundException">The job does not exist.</exception>
+    /// <exception cref="ConflictException">The job has already succeeded, so there is nothing to resume.</exception>
     [ClientAccess(
         Permission.Train,
         ClientScope.Checked,
@@ -60,8 +63,11 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     [Alias("Resume")]
     Task<FederatedJobSnapshot> ResumeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Cancels the job, discards the open round and registers the latest weights as a version. Has no effect on a job that has ended.</summary>
-    /// <exception cref="NotFoundException">No such job.</exception>
+    /// <summary>
+    /// Cancels the job, discards the round in progress and registers the latest weights as a model version. Cancelling a job that has
+    /// already ended has no effect.
+    /// </summary>
+    /// <exception cref="NotFoundException">The job does not exist.</exception>
     [ClientAccess(
         Permission.Train,
         ClientScope.Checked,
@@ -71,9 +77,12 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     [Alias("Cancel")]
     Task<FederatedJobSnapshot> CancelAsync(CancellationToken cancellationToken);
 
-    /// <summary>Updates the job from the next round on. The model, strategy type and shared parameters cannot change, and the privacy budget cannot increase.</summary>
+    /// <summary>
+    /// Changes the job's settings, starting with the next round. You cannot change a job's model, its strategy type or which parameters the
+    /// devices share. You cannot increase a job's privacy budget.
+    /// </summary>
     /// <exception cref="InvalidInputException">The spec is invalid or changes an immutable setting.</exception>
-    /// <exception cref="NotFoundException">No such job.</exception>
+    /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="ConflictException">The job does not have the expected revision, or has ended.</exception>
     [Alias("Change")]
     Task<FederatedJobSnapshot> ChangeAsync(

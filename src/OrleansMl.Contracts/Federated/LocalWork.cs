@@ -13,13 +13,13 @@ public sealed record LocalWork
     [Range(1, 10_000)]
     public int? Epochs { get; init; } = 1;
 
-    /// <summary>The number of optimizer steps, 1 or more; null if <see cref="Epochs"/> applies.</summary>
+    /// <summary>The number of optimizer steps, 1 or more. The value is null if <see cref="Epochs"/> sets the amount of training instead.</summary>
     [Id(1)]
     [Key("Optimizer steps, instead of epochs.", Unset = "by epochs")]
     [Range(1, 1_000_000)]
     public int? Steps { get; init; }
 
-    /// <summary>The number of examples per step; 0 means full batch (FedSGD).</summary>
+    /// <summary>The number of examples per optimizer step, or 0 to use all local examples in every step (FedSGD).</summary>
     [Id(2)]
     [Key("Number of examples per step. Set to 0 to use the full batch (FedSGD).")]
     [Range(0, 1_000_000)]
@@ -37,13 +37,16 @@ public sealed record LocalWork
     [Range(0, 1, Above = true)]
     public double Decay { get; init; } = 1;
 
-    /// <summary>The cap on the example count by which an update is weighted.</summary>
+    /// <summary>The maximum number of examples that count towards an update's weight in the aggregation.</summary>
     [Id(5)]
     [Key("Updates are weighted by their example count, which is capped at this value.")]
     [Range(1, 1_000_000_000)]
     public int MaxExamples { get; init; } = 10_000;
 
-    /// <summary>FedProx's μ, which pulls the weights towards the round's base weights; 0 disables it.</summary>
+    /// <summary>
+    /// The weight μ of FedProx's proximal term, or 0 to disable the term. The proximal term pulls a device's weights towards the weights
+    /// that the round started from.
+    /// </summary>
     [Id(6)]
     public double Proximal { get; init; }
 }

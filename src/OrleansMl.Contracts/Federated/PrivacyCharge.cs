@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Consecutive rounds with the same noise multiplier and sampling rate.</summary>
+/// <summary>An entry in a job's privacy accounting, which covers consecutive rounds with the same noise multiplier and sampling rate.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacyCharge")]
 public sealed record PrivacyCharge
@@ -17,7 +17,10 @@ public sealed record PrivacyCharge
     [Id(2)]
     public required long Rounds { get; init; }
 
-    /// <summary>The mean probability, from 0 to 1, that a round needed a given device to reach its quorum, so that sampling did not hide the device.</summary>
+    /// <summary>
+    /// The probability that a round had enough devices only because one particular device was sampled, averaged over the rounds (0 to 1).
+    /// When a round depends on one device, sampling does not hide that device's participation and so does not amplify its privacy.
+    /// </summary>
     [Id(3)]
     public double UnamplifiedProbability { get; init; }
 }

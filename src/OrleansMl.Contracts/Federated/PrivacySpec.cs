@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Differential privacy of a device's whole contribution.</summary>
+/// <summary>The settings for device-level differential privacy, which protects everything that one device contributes to a job.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacySpec")]
 public sealed record PrivacySpec
@@ -16,7 +16,7 @@ public sealed record PrivacySpec
     [Words("none", "central", "local")]
     public PrivacyKind Type { get; init; }
 
-    /// <summary>The privacy budget ε. The job ends before a round that would exceed it.</summary>
+    /// <summary>The privacy budget ε. The job ends before any round that would exceed the privacy budget.</summary>
     [Id(1)]
     [Key(
         "The privacy budget. The job ends before any round that would exceed the budget.",
@@ -25,13 +25,16 @@ public sealed record PrivacySpec
     [Range(0, 1_000, Above = true)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The probability that the guarantee fails, above 0 and below 1.</summary>
+    /// <summary>The probability δ that the privacy guarantee fails, above 0 and below 1.</summary>
     [Id(2)]
     [Key("The probability that the differential privacy guarantee fails.", For = "central local")]
     [Range(0, 1, Above = true, Below = true)]
     public double Delta { get; init; } = 1e-6;
 
-    /// <summary>The standard deviation of the noise, as a multiple of <see cref="Clip"/>; 0 calibrates it to the budget before the job starts.</summary>
+    /// <summary>
+    /// The standard deviation of the noise, as a multiple of <see cref="Clip"/>. If the value is 0, the noise is calibrated to the privacy
+    /// budget before the job starts.
+    /// </summary>
     [Id(3)]
     [Key(
         "Standard deviation of the noise, as a multiple of the clipping norm (clip). If 0, the noise is calibrated to the privacy budget before the job starts.",
@@ -46,7 +49,7 @@ public sealed record PrivacySpec
     [Range(0, 1_000_000, Above = true)]
     public double Clip { get; init; } = 0.1;
 
-    /// <summary>Adapts <see cref="Clip"/> to the received updates; null keeps it fixed.</summary>
+    /// <summary>The settings for adapting the clipping norm <see cref="Clip"/> to the received updates, or null to keep the clipping norm fixed.</summary>
     [Id(5)]
     [Key(
         "Adapts the clipping norm (clip) to the received updates.",
@@ -55,7 +58,10 @@ public sealed record PrivacySpec
     )]
     public AdaptiveClipSpec? Adaptive { get; init; }
 
-    /// <summary><c>rdp</c> or <c>pld</c>.</summary>
+    /// <summary>
+    /// The privacy accountant that computes the spent budget: <c>rdp</c> (Rényi differential privacy) or <c>pld</c> (privacy loss
+    /// distribution).
+    /// </summary>
     [Id(6)]
     [Key("The privacy accountant that computes the spent budget.", For = "central local")]
     [Words("rdp", "pld")]

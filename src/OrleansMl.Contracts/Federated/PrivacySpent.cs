@@ -5,15 +5,18 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.PrivacySpent")]
 public sealed record PrivacySpent
 {
-    /// <summary>ε so far.</summary>
+    /// <summary>The privacy loss ε that the job has accumulated so far.</summary>
     [Id(0)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The δ for which ε holds.</summary>
+    /// <summary>The δ of the job's (ε, δ)-differential privacy guarantee.</summary>
     [Id(1)]
     public required double Delta { get; init; }
 
-    /// <summary>The charges from which ε is computed; the accountant replays them after a restart.</summary>
+    /// <summary>
+    /// The noise and sampling settings of past rounds, from which ε is computed. After a restart, the privacy accountant recomputes ε from
+    /// the stored charges.
+    /// </summary>
     [Id(2)]
     public IReadOnlyList<PrivacyCharge> Charges { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>When an alias moves to a registered version.</summary>
+/// <summary>The rules for moving an alias to a model version that a federated job has registered.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PromotionSpec")]
 public sealed record PromotionSpec
@@ -9,7 +9,7 @@ public sealed record PromotionSpec
     [Id(0)]
     public required string Alias { get; init; }
 
-    /// <summary>Conditions, all of which must hold.</summary>
+    /// <summary>The conditions that must all be true for the alias to move.</summary>
     [Id(1)]
     public IReadOnlyList<string> When { get; init; } = [];
 }

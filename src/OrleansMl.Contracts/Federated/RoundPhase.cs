@@ -6,7 +6,7 @@ public enum RoundPhase
     /// <summary>Devices are training, and updates are accepted.</summary>
     Open = 0,
 
-    /// <summary>Updates are no longer accepted, and the sums are being finalized.</summary>
+    /// <summary>The round no longer accepts updates, and the server is finishing the sums of the accepted updates.</summary>
     Sealing = 1,
 
     /// <summary>The new weights are being computed.</summary>
@@ -15,7 +15,7 @@ public enum RoundPhase
     /// <summary>The new weights are being registered as a model version.</summary>
     Registering = 3,
 
-    /// <summary>The round has finished, and its weights are the next round's base.</summary>
+    /// <summary>The round has finished, and the next round starts from its weights.</summary>
     Done = 4,
 
     /// <summary>The round has ended without changing the weights.</summary>

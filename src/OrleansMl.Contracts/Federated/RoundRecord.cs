@@ -11,7 +11,7 @@ public sealed record RoundRecord
     [Id(0)]
     public required int Round { get; init; }
 
-    /// <summary><see cref="RoundPhase.Done"/> or <see cref="RoundPhase.Failed"/>.</summary>
+    /// <summary>The phase in which the round ended: <see cref="RoundPhase.Done"/> or <see cref="RoundPhase.Failed"/>.</summary>
     [Id(1)]
     public required RoundPhase Phase { get; init; }
 
@@ -52,13 +52,16 @@ public sealed record RoundRecord
     public string? Error { get; init; }
 
     /// <summary>
-    /// The number of devices that reached each of the <see cref="RoundSteps"/>, as reported by gateways. A device that reached a step is also counted
-    /// in all earlier steps. Empty for rounds of older releases.
+    /// The number of devices that reached each of the <see cref="RoundSteps"/>, as reported by gateways. A device that reached a step is
+    /// also counted in all earlier steps. The step counts are empty for rounds that an older release ran.
     /// </summary>
     [Id(11)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>The versions of a multi-model job, one per model; <see cref="Version"/> is the first.</summary>
+    /// <summary>
+    /// The model versions that the round registered, one per model, if the job trains several models. <see cref="Version"/> is the first
+    /// entry of <c>Versions</c>.
+    /// </summary>
     [Id(12)]
     public IReadOnlyList<ModelVersionId> Versions { get; init; } = [];
 

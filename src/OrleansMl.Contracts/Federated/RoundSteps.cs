@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>Stable names of a device's steps in a round, used in <see cref="RoundRecord.Steps"/>. A device that does not reach the next step has dropped out.</summary>
+/// <summary>
+/// The stable names of the steps that a device goes through in a round, as used in <see cref="RoundRecord.Steps"/>. A device that reaches
+/// one step but not the next has dropped out of the round.
+/// </summary>
 public static class RoundSteps
 {
     /// <summary>The device received the task.</summary>
@@ -15,16 +18,22 @@ public static class RoundSteps
     /// <summary>Secure aggregation: the device sent its encrypted secret shares.</summary>
     public const string Shares = "shares";
 
-    /// <summary>The device's update was received in full; it may have been rejected.</summary>
+    /// <summary>The server received the device's complete update, whether or not it then accepted the update.</summary>
     public const string Sent = "sent";
 
     /// <summary>The device's update was accepted.</summary>
     public const string Update = "update";
 
-    /// <summary>Secure aggregation in active mode: the device signed the set of devices whose updates were received.</summary>
+    /// <summary>
+    /// The device signed the list of devices whose updates the server received. The consistency step occurs only in secure aggregation with
+    /// the <see cref="SecureMode.Active"/> threat model.
+    /// </summary>
     public const string Consistency = "consistency";
 
-    /// <summary>Secure aggregation: the device helped to remove the masks. The step ends as soon as enough devices have responded.</summary>
+    /// <summary>
+    /// The device helped the server to remove the masks of secure aggregation. The unmasking step ends as soon as enough devices have
+    /// responded.
+    /// </summary>
     public const string Unmask = "unmask";
 
     /// <summary>All steps in order. A round has only the steps that its job requires.</summary>

@@ -18,7 +18,10 @@ public sealed record ScreeningSpec
     [Key("How an update that exceeds the maximum norm is handled.")]
     public OversizedUpdate Clip { get; init; }
 
-    /// <summary>Rejects updates whose norm exceeds this multiple of the previous round's median; 0 disables the check.</summary>
+    /// <summary>
+    /// Rejects an update whose norm exceeds this multiple of the median update norm of the previous round. A value of 0 disables the
+    /// outlier check.
+    /// </summary>
     [Id(2)]
     [Key(
         "Rejects updates whose norm exceeds this multiple of the previous round's median. Set to 0 to disable the check."
@@ -26,7 +29,10 @@ public sealed record ScreeningSpec
     [Range(0, 1_000_000)]
     public double OutlierFactor { get; init; }
 
-    /// <summary>Rejects updates whose cosine similarity to the previous round's result is below this value; −1 disables the check.</summary>
+    /// <summary>
+    /// Rejects an update whose cosine similarity to the previous round's weight change is below this value. A value of −1 disables the
+    /// cosine check.
+    /// </summary>
     [Id(3)]
     [Key(
         "Rejects updates whose cosine similarity to the previous round's result is below this value. Set to -1 to disable the check."
@@ -34,7 +40,10 @@ public sealed record ScreeningSpec
     [Range(-1, 1)]
     public double MinCosine { get; init; } = -1;
 
-    /// <summary>Rejects an update that increases the loss on the central dataset by more than this factor; 0 disables the check.</summary>
+    /// <summary>
+    /// Rejects an update that increases the loss on the server's evaluation dataset by more than this factor. A value of 0 disables the
+    /// loss check.
+    /// </summary>
     [Id(4)]
     [Key(
         "Rejects an update that increases the loss on the central dataset by more than this factor. Set to 0 to disable the check. Costs one pass over the dataset per update."
@@ -42,7 +51,10 @@ public sealed record ScreeningSpec
     [Range(0, 1_000_000)]
     public double MaxLossRatio { get; init; }
 
-    /// <summary>The number of content-based rejections within 30 days after which a device is blocked.</summary>
+    /// <summary>
+    /// The number of rejected updates within 30 days after which a device is blocked. Only updates that were rejected because of their
+    /// content count towards blocking a device.
+    /// </summary>
     [Id(5)]
     [Key(
         "The number of rejected updates within 30 days after which a device is blocked. Only updates rejected because of their content count."

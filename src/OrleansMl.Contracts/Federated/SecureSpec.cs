@@ -13,7 +13,10 @@ public sealed record SecureSpec
     [Key("The threat model: a server that follows the protocol, or a malicious one.")]
     public SecureMode Mode { get; init; }
 
-    /// <summary>Of the devices that start a round, the fraction that must send an update (above 0.5, at most 1). If fewer devices send one, the round fails and no update is revealed.</summary>
+    /// <summary>
+    /// The minimum fraction of a round's starting devices that must send an update, above 0.5 and at most 1. If too few devices send an
+    /// update, the round fails and no update is revealed.
+    /// </summary>
     [Id(1)]
     [Key(
         "Of the devices that start a round, the minimum fraction that must deliver an update. If fewer deliver one, the round fails and no update is revealed."
@@ -21,7 +24,10 @@ public sealed record SecureSpec
     [Range(0.5, 1, Above = true)]
     public double Threshold { get; init; } = 0.67;
 
-    /// <summary>The ring size in bits, 32 or 64. Sums are computed modulo 2 to this power.</summary>
+    /// <summary>
+    /// The width in bits of the integers in which masked updates are summed, 32 or 64. Sums are computed modulo 2³² or 2⁶⁴, depending on
+    /// the width.
+    /// </summary>
     [Id(2)]
     [Key("The ring size in bits, 32 or 64. Sums are computed modulo 2 to this power.")]
     [Range(32, 64)]
@@ -45,7 +51,10 @@ public sealed record SecureSpec
     [Range(1, 2_592_000)]
     public TimeSpan StepTime { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The fraction of clients that may collude, which determines the number of neighbours.</summary>
+    /// <summary>
+    /// The fraction of devices that may collude. The colluding fraction determines the number of neighbours with which each device
+    /// exchanges secret shares.
+    /// </summary>
     [Id(6)]
     [Key(
         "The fraction of devices that may collude. This fraction determines each device's number of neighbours."
@@ -53,7 +62,7 @@ public sealed record SecureSpec
     [Range(0, 0.5, Below = true)]
     public double Adversaries { get; init; } = 0.05;
 
-    /// <summary>The fraction of clients that may drop out.</summary>
+    /// <summary>The fraction of devices that may drop out during a round.</summary>
     [Id(7)]
     [Key("The fraction of devices that may drop out.")]
     [Range(0, 1, Below = true)]

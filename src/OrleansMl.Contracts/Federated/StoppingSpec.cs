@@ -2,18 +2,21 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>When a federated job ends.</summary>
+/// <summary>The conditions under which a federated job ends.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.StoppingSpec")]
 public sealed record StoppingSpec
 {
-    /// <summary>The total number of rounds, 1 or more.</summary>
+    /// <summary>The number of successful rounds after which the job ends, 1 or more.</summary>
     [Id(0)]
     [Key("The total number of successful rounds.")]
     [Range(1, 1_000_000)]
     public required int Rounds { get; init; }
 
-    /// <summary>Conditions on the latest metrics, in promotion rule syntax. The job ends when any of them holds.</summary>
+    /// <summary>
+    /// Stopping conditions on the latest metrics, written in the same syntax as promotion rules. The job ends as soon as any stopping
+    /// condition is true.
+    /// </summary>
     [Id(1)]
     [Key(
         "Conditions on the latest metrics, in promotion rule syntax. The job ends when any of them holds."
@@ -31,10 +34,13 @@ public sealed record StoppingSpec
     [Range(1, 10_000)]
     public int FailedRounds { get; init; } = DefaultFailedRounds;
 
-    /// <summary>Whether rounds with too few devices count towards <see cref="FailedRounds"/>. Otherwise the job waits for devices indefinitely.</summary>
+    /// <summary>
+    /// Whether rounds with too few devices count towards <see cref="FailedRounds"/>. If <c>FailWithoutDevices</c> is false, the job waits
+    /// for devices indefinitely.
+    /// </summary>
     [Id(3)]
     public bool FailWithoutDevices { get; init; }
 
-    /// <summary>The default of <see cref="FailedRounds"/> when the definition omits it.</summary>
+    /// <summary>The value of <see cref="FailedRounds"/> that applies if the job definition does not set one.</summary>
     public const int DefaultFailedRounds = 10;
 }

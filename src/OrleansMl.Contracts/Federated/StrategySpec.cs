@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.StrategySpec")]
 public sealed record StrategySpec
 {
-    /// <summary><c>fedavg</c>, <c>fedavgm</c>, <c>fedprox</c>, <c>fedadagrad</c>, <c>fedadam</c>, <c>fedyogi</c>, <c>scaffold</c>, <c>fednova</c>, <c>qfedavg</c> or <c>fedbuff</c>.</summary>
+    /// <summary>
+    /// The name of the strategy: <c>fedavg</c>, <c>fedavgm</c>, <c>fedprox</c>, <c>fedadagrad</c>, <c>fedadam</c>, <c>fedyogi</c>,
+    /// <c>scaffold</c>, <c>fednova</c>, <c>qfedavg</c> or <c>fedbuff</c>.
+    /// </summary>
     [Id(0)]
     public string Type { get; init; } = "fedavg";
 

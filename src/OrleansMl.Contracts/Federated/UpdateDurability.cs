@@ -3,12 +3,18 @@ namespace OrleansMl.Contracts.Federated;
 /// <summary>When an accepted update is written to the database.</summary>
 public enum UpdateDurability
 {
-    /// <summary>The update is written before the device gets a response. Updates that arrive close together share one transaction.</summary>
+    /// <summary>
+    /// The update is written to the database before the device gets a response. Updates that arrive close together share one database
+    /// transaction.
+    /// </summary>
     Group = 0,
 
     /// <summary>Each update is written in its own transaction, before the device gets a response.</summary>
     Each = 1,
 
-    /// <summary>Updates are kept in memory until the round ends. A silo that fails loses the updates that it accepted in the open round.</summary>
+    /// <summary>
+    /// Updates are kept in memory until the round ends. With in-memory updates, a silo that fails loses the updates that it accepted in the
+    /// current round.
+    /// </summary>
     Memory = 2,
 }

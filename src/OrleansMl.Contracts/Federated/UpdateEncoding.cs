@@ -3,18 +3,21 @@ namespace OrleansMl.Contracts.Federated;
 /// <summary>The encoding of an update.</summary>
 public enum UpdateEncoding
 {
-    /// <summary>All values, with 32 bits each.</summary>
+    /// <summary>The device sends every value of its update as a 32-bit float.</summary>
     Float32 = 0,
 
-    /// <summary>8 bits per value, with one scale per 1,024 values.</summary>
+    /// <summary>The device quantizes its update to 8 bits per value, with one scale factor per 1,024 values.</summary>
     Int8 = 1,
 
-    /// <summary>4 bits per value, with one scale per 1,024 values.</summary>
+    /// <summary>The device quantizes its update to 4 bits per value, with one scale factor per 1,024 values.</summary>
     Int4 = 2,
 
-    /// <summary>The largest values and their indices.</summary>
+    /// <summary>The device sends only the update's values with the largest magnitudes, together with their indices.</summary>
     TopK = 3,
 
-    /// <summary>The values at indices derived from the round's seed, which are the same for all devices.</summary>
+    /// <summary>
+    /// The device sends only a random subset of its update's values. All devices send the same subset of values, because they derive the
+    /// indices from the round's seed.
+    /// </summary>
     RandomMask = 4,
 }

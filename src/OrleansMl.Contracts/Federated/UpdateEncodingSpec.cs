@@ -12,7 +12,10 @@ public sealed record UpdateEncodingSpec
     [Key("How an update's values are encoded.")]
     public UpdateEncoding Encoding { get; init; }
 
-    /// <summary>The fraction of the values that is sent, above 0 and at most 1; for <see cref="UpdateEncoding.TopK"/> and <see cref="UpdateEncoding.RandomMask"/>.</summary>
+    /// <summary>
+    /// The fraction of the update's values that a device sends, above 0 and at most 1. The fraction applies only to the
+    /// <see cref="UpdateEncoding.TopK"/> and <see cref="UpdateEncoding.RandomMask"/> encodings.
+    /// </summary>
     [Id(1)]
     [Key(
         "The fraction of an update's values that the device sends.",

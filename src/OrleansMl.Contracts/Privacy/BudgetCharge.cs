@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Privacy;
 
-/// <summary>The part of a private dataset's budget that one training run has spent.</summary>
+/// <summary>The part of a private dataset's privacy budget that one training run has spent.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BudgetCharge")]
 public sealed record BudgetCharge
 {
-    /// <summary>The run's ID, or the name of its project if the caller may not read the run.</summary>
+    /// <summary>The ID of the run that was charged. A caller who is not allowed to read the run sees the name of the run's project instead.</summary>
     [Id(0)]
     public required string Run { get; init; }
 
@@ -13,11 +13,11 @@ public sealed record BudgetCharge
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The run's ε.</summary>
+    /// <summary>The privacy loss ε that the run has spent.</summary>
     [Id(2)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The run's δ.</summary>
+    /// <summary>The failure probability δ that the run has spent.</summary>
     [Id(3)]
     public required double Delta { get; init; }
 

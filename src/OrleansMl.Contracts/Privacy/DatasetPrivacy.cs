@@ -1,25 +1,25 @@
 namespace OrleansMl.Contracts.Privacy;
 
-/// <summary>A dataset's privacy budget and its ledger. The ledger is permanent.</summary>
+/// <summary>A dataset's privacy budget, and the list of runs that have spent it. A charge to the privacy budget is never removed.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetPrivacy")]
 public sealed record DatasetPrivacy
 {
-    /// <summary>Whether the rows are protected; false after the owner has lifted the protection.</summary>
+    /// <summary>Whether the dataset's rows are currently protected. The value is false after the owner has removed the privacy protection.</summary>
     [Id(0)]
     public required bool IsPrivate { get; init; }
 
-    /// <summary>The budget and the public declarations.</summary>
+    /// <summary>The dataset's privacy budget, and the information about the data that its owner has declared public.</summary>
     [Id(1)]
     public required PrivacyPolicy Policy { get; init; }
 
-    /// <summary>The ledger, oldest charge first.</summary>
+    /// <summary>The charges that runs have made to the privacy budget, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<BudgetCharge> Charges { get; init; } = [];
 
-    /// <summary>The sum of the charges' ε.</summary>
+    /// <summary>The total ε that all charged runs have spent.</summary>
     public double SpentEpsilon => (double)Charges.Sum(charge => (decimal)charge.Epsilon);
 
-    /// <summary>The sum of the charges' δ.</summary>
+    /// <summary>The total δ that all charged runs have spent.</summary>
     public double SpentDelta => (double)Charges.Sum(charge => (decimal)charge.Delta);
 }

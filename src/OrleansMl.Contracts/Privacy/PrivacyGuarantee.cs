@@ -9,7 +9,7 @@ public sealed record PrivacyGuarantee
     [Id(0)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The probability with which the bound may fail.</summary>
+    /// <summary>The probability δ that the privacy loss exceeds <see cref="Epsilon"/>.</summary>
     [Id(1)]
     public required double Delta { get; init; }
 
@@ -29,7 +29,10 @@ public sealed record PrivacyGuarantee
     [Id(5)]
     public required double ClipNorm { get; init; }
 
-    /// <summary>Short descriptions of the data and results that the guarantee does not cover, because the run used or published them without noise.</summary>
+    /// <summary>
+    /// Short descriptions of the data and results that the privacy guarantee does not cover. Data and results are not covered if the run
+    /// used or published them without adding noise.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<string> NotCovered { get; init; } = [];
 }

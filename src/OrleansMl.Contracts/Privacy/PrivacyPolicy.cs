@@ -3,12 +3,12 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Privacy;
 
-/// <summary>The budget of a private dataset, and what its owner declares to be public.</summary>
+/// <summary>The privacy budget of a private dataset, and the information about the data that its owner declares to be public.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacyPolicy")]
 public sealed record PrivacyPolicy
 {
-    /// <summary>The most columns that can be declared.</summary>
+    /// <summary>The maximum number of columns that a privacy policy can describe.</summary>
     public const int MaxColumns = 2_000;
 
     /// <summary>The ε that all runs together may spend.</summary>
@@ -23,7 +23,10 @@ public sealed record PrivacyPolicy
     [Range(0, 0.1)]
     public double Delta { get; init; } = 1e-4;
 
-    /// <summary>The approximate number of training rows; null: their number, rounded to one significant digit.</summary>
+    /// <summary>
+    /// The approximate number of training rows, which is treated as public. If the value is null, the actual number of training rows is
+    /// used, rounded to one significant digit.
+    /// </summary>
     [Id(2)]
     [Key(
         "The approximate number of training rows.",
@@ -32,7 +35,7 @@ public sealed record PrivacyPolicy
     [Range(2, int.MaxValue)]
     public long? Rows { get; init; }
 
-    /// <summary>The public ranges and values, by column name.</summary>
+    /// <summary>The publicly known range or values of each column, by column name.</summary>
     [Id(3)]
     [Key("The public ranges and values of the columns.", Unset = "none")]
     [Count(1, MaxColumns, Keys = "column names")]

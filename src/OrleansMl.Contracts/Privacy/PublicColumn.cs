@@ -2,39 +2,42 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Privacy;
 
-/// <summary>What is publicly known about a column. Private training uses it in place of the column's statistics.</summary>
+/// <summary>
+/// Publicly known information about a column. Differentially private training uses a column's public information instead of its real
+/// statistics, which would reveal private data.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PublicColumn")]
 public sealed record PublicColumn
 {
-    /// <summary>The most values that all columns together may declare.</summary>
+    /// <summary>The maximum total number of values that a privacy policy can declare across all columns.</summary>
     public const int MaxValues = 10_000;
 
-    /// <summary>The lower end of the usual range.</summary>
+    /// <summary>The lower end of the column's usual range.</summary>
     [Id(0)]
     [Key("The lower end of the usual range of a number, vector or image.", Unset = "none")]
     [Range(-1e18, 1e18)]
     public double? Min { get; init; }
 
-    /// <summary>The upper end of the usual range.</summary>
+    /// <summary>The upper end of the column's usual range.</summary>
     [Id(1)]
     [Key("The upper end of the usual range.", Unset = "none")]
     [Range(-1e18, 1e18)]
     public double? Max { get; init; }
 
-    /// <summary>The approximate mean; null: the middle of the range.</summary>
+    /// <summary>The column's approximate mean. If no mean is declared, the middle of the column's range is used.</summary>
     [Id(2)]
     [Key("The approximate mean.", Unset = "the middle of the range")]
     [Range(-1e18, 1e18)]
     public double? Mean { get; init; }
 
-    /// <summary>The approximate standard deviation; null: a quarter of the range.</summary>
+    /// <summary>The column's approximate standard deviation. If no standard deviation is declared, a quarter of the column's range is used.</summary>
     [Id(3)]
     [Key("The approximate standard deviation.", Unset = "a quarter of the range")]
     [Range(0, 1e18, Above = true)]
     public double? Std { get; init; }
 
-    /// <summary>The categories, classes or tags.</summary>
+    /// <summary>The publicly known categories, classes or tags that the column can contain.</summary>
     [Id(4)]
     [Key(
         "The categories, classes or tags.",

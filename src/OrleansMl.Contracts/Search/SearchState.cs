@@ -11,13 +11,19 @@ public sealed record SearchState
     /// <summary>The dataset version to train on.</summary>
     public required DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The dataset that the trials train on, created by joining the feature views to the search's dataset. Null if the search uses no feature views.</summary>
+    /// <summary>
+    /// The dataset that the trials train on, created by joining the feature views to the search's dataset. <c>TrainingSet</c> is null if
+    /// the search uses no feature views.
+    /// </summary>
     public DatasetVersionId? TrainingSet { get; init; }
 
-    /// <summary>The date column that the search chose for time-based validation after it found the target to be autocorrelated. Null if the search chose no such column.</summary>
+    /// <summary>
+    /// The date column that the search chose for time-based validation, because it found the target to be autocorrelated over time. The
+    /// value is null if the search did not choose a date column.
+    /// </summary>
     public string? DetectedTime { get; init; }
 
-    /// <summary>The version's scores on the test split, which no trial saw; null if the dataset has none.</summary>
+    /// <summary>The final model's scores on the test split, which no trial has seen. The test scores are null if the dataset has no test split.</summary>
     public Evaluation? Test { get; init; }
 
     /// <summary>The model under which the best result is registered.</summary>
@@ -38,20 +44,32 @@ public sealed record SearchState
     /// <summary>The number of concurrent trials.</summary>
     public required int Parallel { get; init; }
 
-    /// <summary>The best configurations of earlier searches on similar datasets, by search space. The search tries these configurations in its first trials.</summary>
+    /// <summary>
+    /// The best configurations of earlier searches on similar datasets, by search space. A new search tries the best configurations of
+    /// earlier searches in its first trials.
+    /// </summary>
     public IReadOnlyDictionary<
         string,
         IReadOnlyList<IReadOnlyDictionary<string, string>>
     > Past { get; init; } =
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
-    /// <summary>Whether the search starts with one quick trial of each model family. False if a silo of release 0.2.0 might run the search, which then uses that release's sequence of trials.</summary>
+    /// <summary>
+    /// Whether the search starts with one quick trial of each model family. <c>IsAnytime</c> is false if a silo of release 0.2.0 might run
+    /// the search, so that all silos follow that release's sequence of trials.
+    /// </summary>
     public bool IsAnytime { get; init; }
 
-    /// <summary>The model families of an automatic search that no trial scored, such as <c>network</c>. Set when the trials end.</summary>
+    /// <summary>
+    /// The model families, such as <c>network</c>, for which an automatic search produced no scored trial. The list of untried families is
+    /// filled in when the trials end.
+    /// </summary>
     public IReadOnlyList<string> UntriedFamilies { get; init; } = [];
 
-    /// <summary>An estimate of the budget in seconds that would cover <see cref="UntriedFamilies"/>; null if time was not the limit.</summary>
+    /// <summary>
+    /// The estimated time budget, in seconds, that the search would need to try the <see cref="UntriedFamilies"/> too. The estimate is null
+    /// unless the search ran out of time before it tried every model family.
+    /// </summary>
     public long? SuggestedBudgetSeconds { get; init; }
 
     /// <summary>The trials, ordered by number.</summary>
@@ -60,26 +78,26 @@ public sealed record SearchState
     /// <summary>The seconds spent on the search.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>The trials that form the final model, with their weights.</summary>
+    /// <summary>The trials that form the final model, as a map from each trial's number to its weight in the ensemble.</summary>
     public IReadOnlyDictionary<int, int> Chosen { get; init; } = new Dictionary<int, int>();
 
-    /// <summary>The chosen configuration, which can be trained without changes.</summary>
+    /// <summary>The training configuration that the search chose. You can submit the chosen configuration as a training run without editing it.</summary>
     public string Configuration { get; init; } = "";
 
     /// <summary>The run that trained the chosen configuration.</summary>
     public string? Run { get; init; }
 
-    /// <summary>The model version that the run registered.</summary>
+    /// <summary>The model version that the search's final training run registered.</summary>
     public ModelVersionId? Version { get; init; }
 
     /// <summary>The registered version's scores on held-out rows.</summary>
     public IReadOnlyDictionary<string, double> Scores { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The number of rows on which <see cref="Scores"/> were computed; null if it is not known.</summary>
+    /// <summary>The number of rows on which <see cref="Scores"/> were computed, or null if that number is unknown.</summary>
     public long? ScoredRows { get; init; }
 
-    /// <summary>The spread of the scores across folds.</summary>
+    /// <summary>The standard deviation of each score across the cross-validation folds.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
 
@@ -90,7 +108,7 @@ public sealed record SearchState
         init;
     }
 
-    /// <summary>A phrase that says how the confidence intervals treat correlated rows; null without intervals.</summary>
+    /// <summary>A phrase that says how the confidence intervals treat correlated rows. The phrase is null if the scores have no confidence intervals.</summary>
     public string? IntervalMethod { get; init; }
 
     /// <summary>The scores of a baseline that predicts a constant.</summary>
@@ -100,9 +118,12 @@ public sealed record SearchState
     /// <summary>Notes about the search.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The search's own warnings, and the findings of the final model's leakage and sanity checks once it is trained.</summary>
+    /// <summary>
+    /// The warnings about the search itself. After the final model is trained, the warnings also include the findings of that model's
+    /// leakage and sanity checks.
+    /// </summary>
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 
-    /// <summary>Whether trials are validated on rows later than their training rows.</summary>
+    /// <summary>Whether each trial is validated on rows that are later in time than its training rows.</summary>
     public bool IsValidatedByTime { get; init; }
 }

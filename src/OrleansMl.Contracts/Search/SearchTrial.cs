@@ -7,13 +7,13 @@ namespace OrleansMl.Contracts.Search;
 /// <summary>One hyperparameter configuration evaluated by a search.</summary>
 public sealed record SearchTrial
 {
-    /// <summary>The trial's number, from 1, in sampling order.</summary>
+    /// <summary>The trial's number. Trials are numbered from 1, in the order in which the search sampled them.</summary>
     public required int Number { get; init; }
 
     /// <summary>The search space that the trial was sampled from.</summary>
     public required string Space { get; init; }
 
-    /// <summary>The sampled hyperparameter values as YAML, by key.</summary>
+    /// <summary>The sampled hyperparameter values, by configuration key. Each hyperparameter value is written as YAML.</summary>
     public required IReadOnlyDictionary<string, string> Values { get; init; }
 
     /// <summary>The number of folds evaluated so far.</summary>
@@ -34,7 +34,7 @@ public sealed record SearchTrial
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsLeft { get; init; }
 
-    /// <summary>Whether the time budget ended the trial after some of its folds.</summary>
+    /// <summary>Whether the search ran out of time and stopped the trial after only some of its cross-validation folds.</summary>
     public bool IsStoppedAtDeadline { get; init; }
 
     /// <summary>The reason why the trial failed.</summary>
@@ -44,21 +44,27 @@ public sealed record SearchTrial
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The value of the search's primary metric on each fold. Empty if the primary metric depends on a tuned decision threshold, or if release 0.2.0 ran the trial.</summary>
+    /// <summary>
+    /// The value of the search's primary metric on each fold. The fold scores are empty if the primary metric depends on a tuned decision
+    /// threshold, or if release 0.2.0 ran the trial.
+    /// </summary>
     public IReadOnlyList<double> FoldScores { get; init; } = [];
 
-    /// <summary>The spread of the scores across folds.</summary>
+    /// <summary>The standard deviation of each score across the cross-validation folds.</summary>
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The scores of a baseline that predicts a constant, on the same rows.</summary>
+    /// <summary>The scores of a baseline that predicts a constant, computed on the same rows as the trial's scores.</summary>
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
         new Dictionary<string, double>();
 
     /// <summary>The trial's duration in seconds.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 without early stopping, and for tree models with several outputs.</summary>
+    /// <summary>
+    /// The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 if the trial did not use early
+    /// stopping, or if it trained a tree model with several outputs.
+    /// </summary>
     [JsonIgnore]
     public double BestIteration
     {
@@ -66,7 +72,10 @@ public sealed record SearchTrial
         init => Length = value;
     }
 
-    /// <summary>The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 without early stopping, and for tree models with several outputs.</summary>
+    /// <summary>
+    /// The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 if the trial did not use early
+    /// stopping, or if it trained a tree model with several outputs.
+    /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public double Length { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The information that a slot needs to run an attempt.</summary>
+/// <summary>The information that a compute slot needs to execute one attempt of a training run.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptAssignment")]
 public sealed record AttemptAssignment
@@ -9,7 +9,7 @@ public sealed record AttemptAssignment
     [Id(0)]
     public required TrainingRunId Run { get; init; }
 
-    /// <summary>The fencing token.</summary>
+    /// <summary>The attempt's number, which serves as a fencing token against outdated attempts.</summary>
     [Id(1)]
     public required int Attempt { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record AttemptAssignment
     [Id(4)]
     public CheckpointReference? ResumeFrom { get; init; }
 
-    /// <summary>Seconds of training that led to the checkpoint.</summary>
+    /// <summary>The training time, in seconds, that earlier attempts spent to reach the checkpoint.</summary>
     [Id(5)]
     public double TrainingSecondsBefore { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The instruction returned to an attempt.</summary>
+/// <summary>The instruction that a training run returns when one of its attempts sends a report.</summary>
 [GenerateSerializer]
 [Alias("oml.AttemptDirective")]
 public enum AttemptDirective
@@ -8,9 +8,9 @@ public enum AttemptDirective
     /// <summary>Continue training.</summary>
     Continue = 0,
 
-    /// <summary>Stop: the run was cancelled.</summary>
+    /// <summary>The attempt must stop, because the run was cancelled.</summary>
     Cancel = 1,
 
-    /// <summary>Stop: a newer attempt owns the run, and nothing was written.</summary>
+    /// <summary>The attempt must stop, because a newer attempt has taken over the run. A report from an outdated attempt is not stored.</summary>
     Stale = 2,
 }

@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>How an attempt ended without a model.</summary>
+/// <summary>A report that a training attempt ended without producing a model.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptEnd")]
 public sealed record AttemptEnd
 {
-    /// <summary>The fencing token.</summary>
+    /// <summary>The attempt's number, which serves as a fencing token against outdated attempts.</summary>
     [Id(0)]
     public required int Attempt { get; init; }
 

@@ -23,10 +23,13 @@ public enum AttemptOutcome
     /// <summary>The worker exceeded its memory limit and was killed.</summary>
     OutOfMemory = 5,
 
-    /// <summary>The attempt's silo crashed, left the cluster or stopped renewing the slot's lease.</summary>
+    /// <summary>The attempt's silo crashed, left the cluster or stopped renewing the lease on its compute slot.</summary>
     LeaseLost = 6,
 
-    /// <summary>The attempt's silo was drained, or the silo's disk or device failed. The task resumes from its last checkpoint on another slot.</summary>
+    /// <summary>
+    /// The attempt's silo was drained, or the silo's disk or compute device failed. The interrupted task resumes from its last checkpoint
+    /// on another compute slot.
+    /// </summary>
     HandedOver = 7,
 
     /// <summary>The run was cancelled.</summary>

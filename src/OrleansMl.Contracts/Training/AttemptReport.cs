@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.AttemptReport")]
 public sealed record AttemptReport
 {
-    /// <summary>The fencing token.</summary>
+    /// <summary>The attempt's number, which serves as a fencing token against outdated attempts.</summary>
     [Id(0)]
     public required int Attempt { get; init; }
 
@@ -17,7 +17,10 @@ public sealed record AttemptReport
     [Id(2)]
     public IReadOnlyList<MetricPoint> Points { get; init; } = [];
 
-    /// <summary>New results of the diagnostics, which replace the earlier ones; null keeps them.</summary>
+    /// <summary>
+    /// The latest results of the training diagnostics, which replace the earlier results. If the value is null, the run keeps its earlier
+    /// diagnostics.
+    /// </summary>
     [Id(30)]
     public Diagnostics.TrainingDiagnostics? Diagnostics { get; init; }
 }

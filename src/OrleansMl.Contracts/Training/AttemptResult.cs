@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The model that an attempt produced. Its files are already in the artifact store.</summary>
+/// <summary>The model that a training attempt produced. The model's files must be in the artifact store before the result is reported.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptResult")]
 public sealed record AttemptResult
 {
-    /// <summary>The fencing token.</summary>
+    /// <summary>The attempt's number, which serves as a fencing token against outdated attempts.</summary>
     [Id(0)]
     public required int Attempt { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record AttemptResult
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
-    /// <summary>The weights, safetensors.</summary>
+    /// <summary>The model's weights, in safetensors format.</summary>
     [Id(2)]
     public required Artifacts.ArtifactId Weights { get; init; }
 
@@ -21,7 +21,7 @@ public sealed record AttemptResult
     [Id(3)]
     public required Models.ModelSignature Signature { get; init; }
 
-    /// <summary>Scores on every split that has rows.</summary>
+    /// <summary>The model's scores on every split that has rows.</summary>
     [Id(4)]
     public required IReadOnlyList<Evaluation> Evaluations { get; init; }
 

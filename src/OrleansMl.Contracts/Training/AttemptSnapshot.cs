@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>One execution of a run on one slot.</summary>
+/// <summary>One attempt to execute a training run on a compute slot.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AttemptSnapshot")]
 public sealed record AttemptSnapshot
 {
-    /// <summary>The attempt's number, from 1, which is also its fencing token.</summary>
+    /// <summary>The attempt's number, counted from 1. The attempt number also serves as a fencing token against outdated attempts.</summary>
     [Id(0)]
     public required int Number { get; init; }
 
-    /// <summary>The slot, for example <c>silo-1/cpu:0</c>.</summary>
+    /// <summary>The compute slot that the attempt ran on, for example <c>silo-1/cpu:0</c>.</summary>
     [Id(1)]
     public required string Slot { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record AttemptSnapshot
     [Id(2)]
     public AttemptOutcome Outcome { get; init; }
 
-    /// <summary>When the slot was leased.</summary>
+    /// <summary>The time at which a compute slot was assigned to the attempt.</summary>
     [Id(3)]
     public DateTimeOffset StartedAt { get; init; }
 

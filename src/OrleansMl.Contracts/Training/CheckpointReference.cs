@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.CheckpointReference")]
 public sealed record CheckpointReference
 {
-    /// <summary>A safetensors file: weights, optimizer, random state, position in the data.</summary>
+    /// <summary>
+    /// The checkpoint file in safetensors format. A checkpoint holds the weights, the optimizer state, the random generator's state and the
+    /// position in the training data.
+    /// </summary>
     [Id(0)]
     public required Artifacts.ArtifactId Artifact { get; init; }
 
@@ -17,7 +20,7 @@ public sealed record CheckpointReference
     [Id(2)]
     public required long Bytes { get; init; }
 
-    /// <summary>When it was accepted.</summary>
+    /// <summary>The time at which the run accepted the checkpoint.</summary>
     [Id(3)]
     public DateTimeOffset CreatedAt { get; init; }
 }

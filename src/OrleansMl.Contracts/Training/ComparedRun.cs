@@ -18,10 +18,10 @@ public sealed record ComparedRun
     /// <summary>The run's phase.</summary>
     public TrainingRunPhase Phase { get; init; }
 
-    /// <summary>Rows scored.</summary>
+    /// <summary>The number of rows on which the metrics were computed.</summary>
     public long Examples { get; init; }
 
-    /// <summary>Seconds spent in attempts.</summary>
+    /// <summary>The total duration of the run's attempts, in seconds.</summary>
     public double TrainingSeconds { get; init; }
 
     /// <summary>The metric values, by name.</summary>

@@ -7,11 +7,11 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.Evaluation")]
 public sealed record Evaluation
 {
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>.</summary>
+    /// <summary>The split on which the model was scored, such as <c>train</c>, <c>validation</c> or <c>test</c>.</summary>
     [Id(0)]
     public required string Split { get; init; }
 
-    /// <summary>Rows scored.</summary>
+    /// <summary>The number of rows on which the metrics were computed.</summary>
     [Id(1)]
     public required long Examples { get; init; }
 
@@ -23,46 +23,61 @@ public sealed record Evaluation
     [Id(3)]
     public IReadOnlyList<string> Labels { get; init; } = [];
 
-    /// <summary>Rows: true class; columns: predicted class.</summary>
+    /// <summary>The confusion matrix, with one row per true class and one column per predicted class.</summary>
     [Id(4)]
     public IReadOnlyList<IReadOnlyList<long>> ConfusionMatrix { get; init; } = [];
 
     /// <summary>
-    /// The scores of a baseline that ignores its inputs, on the same rows, by metric name. A regression baseline predicts the training mean.
-    /// A classification baseline predicts the most frequent training class, with the class frequencies as probabilities. Empty if no baseline was scored.
+    /// The scores of a baseline model that ignores its inputs, computed on the same rows and listed by metric name. A regression baseline
+    /// predicts the mean of the training targets. A classification baseline predicts the most frequent training class, with the class
+    /// frequencies as probabilities. The baseline scores are empty if no baseline was evaluated.
     /// </summary>
     [Id(5)]
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
         new Dictionary<string, double>();
 
     /// <summary>
-    /// Whether the model is significantly better than its baseline, by output name. For regression, the test compares squared errors.
-    /// For classification, the test normally compares accuracy. It compares ROC AUC if the classes are imbalanced or the output has a
-    /// decision threshold, and mean recall if the classes are weighted. Online training compares accuracy or absolute errors. Empty if no baseline was scored.
+    /// Whether the model is significantly better than its baseline, by output name. For regression, the significance test compares squared
+    /// errors. For classification, the significance test normally compares accuracy. The significance test compares ROC AUC if the classes
+    /// are imbalanced or the output has a decision threshold. If the classes are weighted, the significance test compares mean recall. In
+    /// online training, the significance test compares accuracy or absolute errors. <c>BeatsBaseline</c> is empty if no baseline was
+    /// evaluated.
     /// </summary>
     [Id(6)]
     public IReadOnlyDictionary<string, bool> BeatsBaseline { get; init; } =
         new Dictionary<string, bool>();
 
-    /// <summary>The scores for each dataset version that added rows, if there are several such versions. After a warm start, the list also has separate scores for the old rows and the new rows.</summary>
+    /// <summary>
+    /// The scores broken down by the dataset version that added the rows, if several versions added rows. After a warm start, the breakdown
+    /// also separates the rows of dataset versions that the earlier model had seen from the new rows.
+    /// </summary>
     [Id(7)]
     public IReadOnlyList<EvaluationPart> Parts { get; init; } = [];
 
-    /// <summary>The per-class recall of the model version that this run was warm-started from. Empty for regression, and for runs without a warm start.</summary>
+    /// <summary>
+    /// The per-class recall of the model version that this run was warm-started from. <c>RecallBefore</c> is empty for regression, and for
+    /// runs without a warm start.
+    /// </summary>
     [Id(8)]
     public IReadOnlyDictionary<string, double> RecallBefore { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The last dataset version that the parent model was trained on; rows of later versions were new. Null if there was no parent, or it was trained on another dataset.</summary>
+    /// <summary>
+    /// The last dataset version that the warm-start model was trained on. Rows that later dataset versions added were new to the warm-start
+    /// model. <c>Since</c> is null if the run had no warm start, or if the warm-start model was trained on another dataset.
+    /// </summary>
     [Id(9)]
     public int? Since { get; init; }
 
-    /// <summary>For cross-validation: the standard deviation of the scores across folds, by metric. The metrics are the means across folds.</summary>
+    /// <summary>
+    /// The standard deviation of each metric across the cross-validation folds. With cross-validation, <see cref="Metrics"/> holds the
+    /// means across the folds.
+    /// </summary>
     [Id(10)]
     public IReadOnlyDictionary<string, double> Spread { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The 95% confidence intervals of the main metrics, by metric name. Empty for the training split.</summary>
+    /// <summary>The 95% confidence intervals of the main metrics, by metric name. No confidence intervals are computed for the training split.</summary>
     [Id(11)]
     public IReadOnlyDictionary<string, ConfidenceInterval> ConfidenceIntervals
     {
@@ -70,11 +85,17 @@ public sealed record Evaluation
         init;
     }
 
-    /// <summary>A phrase that says how the confidence intervals treat correlated rows, such as <c>assume independent rows</c>. Null without intervals.</summary>
+    /// <summary>
+    /// A phrase that says how the confidence intervals treat correlated rows, such as <c>assume independent rows</c>. The phrase is null if
+    /// the evaluation has no confidence intervals.
+    /// </summary>
     [Id(12)]
     public string? IntervalMethod { get; init; }
 
-    /// <summary>The baseline and the distribution of predictions of each output, by output name. Empty for versions trained by release 0.2.0 or earlier.</summary>
+    /// <summary>
+    /// A summary of each output's baseline and distribution of predictions, by output name. Model versions that were trained by release
+    /// 0.2.0 or earlier have no output summaries.
+    /// </summary>
     [Id(13)]
     public IReadOnlyDictionary<string, OutputSummary> Outputs
     {
@@ -82,11 +103,17 @@ public sealed record Evaluation
         init;
     }
 
-    /// <summary>The column that assigns rows to groups, such as a customer ID; null if there is none. Later evaluations of the model version use the same column for their confidence intervals.</summary>
+    /// <summary>
+    /// The column that assigns rows to groups, such as a customer ID, or null if the rows are not grouped. Later evaluations of the model
+    /// version use the same group column to compute their confidence intervals.
+    /// </summary>
     [Id(14)]
     public string? GroupColumn { get; init; }
 
-    /// <summary>The column with each row's time; null if there is none. Later evaluations of the model version use the same column for their confidence intervals.</summary>
+    /// <summary>
+    /// The column that holds each row's time, or null if there is no time column. Later evaluations of the model version use the same time
+    /// column to compute their confidence intervals.
+    /// </summary>
     [Id(15)]
     public string? TimeColumn { get; init; }
 }

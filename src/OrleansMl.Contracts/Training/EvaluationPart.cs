@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A model's scores on the rows of a split that were added by a range of dataset versions.</summary>
+/// <summary>A model's scores on part of a split: the rows that a range of dataset versions added.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.EvaluationPart")]
 public sealed record EvaluationPart
@@ -13,7 +13,7 @@ public sealed record EvaluationPart
     [Id(1)]
     public required int Until { get; init; }
 
-    /// <summary>Rows scored.</summary>
+    /// <summary>The number of rows on which the metrics were computed.</summary>
     [Id(2)]
     public required long Examples { get; init; }
 
@@ -21,7 +21,10 @@ public sealed record EvaluationPart
     [Id(3)]
     public required IReadOnlyDictionary<string, double> Metrics { get; init; }
 
-    /// <summary>The metrics of the version from which training was warm-started; empty if there was none or it is not comparable.</summary>
+    /// <summary>
+    /// The metrics of the model version from which training was warm-started. <c>Before</c> is empty if the run had no warm start, or if
+    /// the earlier version's metrics are not comparable.
+    /// </summary>
     [Id(4)]
     public IReadOnlyDictionary<string, double> Before { get; init; } =
         new Dictionary<string, double>();

@@ -2,12 +2,18 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A compute slot, keyed by its id (<c>silo-1/cpu:0</c>). The grain is activated only on that silo.</summary>
+/// <summary>
+/// A compute slot, which executes one training attempt at a time. The grain key is the slot's ID, such as <c>silo-1/cpu:0</c>. A slot's
+/// grain is activated only on the silo that its ID names.
+/// </summary>
 [Alias("oml.IComputeSlotGrain")]
 [ClientAccess(Permission.None)]
 public interface IComputeSlotGrain : IGrainWithStringKey
 {
-    /// <summary>Starts the attempt and returns immediately; the silo's supervisor reports to the run.</summary>
+    /// <summary>
+    /// Starts a training attempt and returns immediately. The silo that executes the attempt reports its progress and result to the run's
+    /// grain.
+    /// </summary>
     /// <exception cref="ConflictException">The slot is running another attempt.</exception>
     [Alias("Start")]
     Task StartAsync(AttemptAssignment assignment, CancellationToken cancellationToken);

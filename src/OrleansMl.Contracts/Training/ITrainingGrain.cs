@@ -14,7 +14,10 @@ public interface ITrainingGrain : IGrainWithStringKey
     // A configuration with features is planned on the joined rows, so that the call lasts as long as the join.
     private const string JoinTimeout = "01:00:00";
 
-    /// <summary>Submits a run, which is durable and queued when this returns. Repeating the id and configuration returns the same run.</summary>
+    /// <summary>
+    /// Submits a run, and returns after the run has been stored durably and queued. Submitting the same ID and configuration again returns
+    /// the existing run.
+    /// </summary>
     /// <param name="yaml">The configuration.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The configuration is invalid or does not match its dataset; <see cref="InvalidInputException.Details"/> lists each error with its location.</exception>

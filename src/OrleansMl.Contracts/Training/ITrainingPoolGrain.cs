@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The cluster's single pool of compute slots and its queue. Its key is <see cref="Key"/>.</summary>
+/// <summary>
+/// The cluster's single pool of compute slots, together with the queue of runs that wait for a slot. The pool's grain key is the constant
+/// <see cref="Key"/>.
+/// </summary>
 [Alias("oml.ITrainingPoolGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(AccessTarget.Filtered)]
@@ -11,7 +14,10 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
     /// <summary>The pool's key.</summary>
     public const string Key = "default";
 
-    /// <summary>Queues a run; the change is durable when this returns. A run that is already queued or has a lease is left unchanged.</summary>
+    /// <summary>
+    /// Queues a run, and returns after the queue has been stored durably. A run that is already queued or already has a compute slot is
+    /// left unchanged.
+    /// </summary>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Enqueue")]
     Task EnqueueAsync(
@@ -21,7 +27,7 @@ public interface ITrainingPoolGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Takes a run out of the queue and ends its lease, if it has one.</summary>
+    /// <summary>Removes a run from the queue, and releases the run's compute slot if it has one.</summary>
     [Alias("Remove")]
     Task RemoveAsync(TrainingRunId run, CancellationToken cancellationToken);
 

@@ -2,13 +2,19 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A training run, keyed by id. Clients call this grain to submit the run and read its state. Compute slots call it to report on an attempt, and include the attempt's number in each call.</summary>
+/// <summary>
+/// A training run, whose ID is the grain key. Clients call this grain to submit the run and read its state. Compute slots call this grain
+/// to report on a training attempt, and include the attempt's number in each call.
+/// </summary>
 [Alias("oml.ITrainingRunGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Task)]
 public interface ITrainingRunGrain : IGrainWithStringKey
 {
-    /// <summary>Accepts the run, which is durable and queued when this returns. Submitting the same spec again returns the existing run. Submitting a different spec under the same ID is an error.</summary>
+    /// <summary>
+    /// Submits the run, and returns after the run has been stored durably and queued. Submitting the same spec again returns the existing
+    /// run. Submitting a different spec under the same ID is an error.
+    /// </summary>
     /// <exception cref="ConflictException">A run with this id has a different spec.</exception>
     /// <exception cref="OverloadedException">The queue is full.</exception>
     [Alias("Submit")]
@@ -27,18 +33,21 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     [Alias("Watch")]
     IAsyncEnumerable<TrainingEvent> WatchAsync(CancellationToken cancellationToken);
 
-    /// <summary>Cancels the run; has no effect on a run that has ended.</summary>
+    /// <summary>Cancels the run. Cancelling a run that has already ended has no effect.</summary>
     [ClientAccess(Permission.Train, ClientScope.Checked, Action = "run.cancel", Kind = "run")]
     [Alias("Cancel")]
     Task<TrainingRunSnapshot> CancelAsync(CancellationToken cancellationToken);
 
-    /// <summary>Queues a failed or cancelled run again, from its last checkpoint.</summary>
+    /// <summary>Queues a failed or cancelled run again, so that it resumes from its last checkpoint.</summary>
     /// <exception cref="ConflictException">The run is neither failed nor cancelled.</exception>
     [ClientAccess(Permission.Train, ClientScope.Checked, Action = "run.resume", Kind = "run")]
     [Alias("Resume")]
     Task<TrainingRunSnapshot> ResumeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Begins the next attempt after the pool has leased a slot. Returns the assignment, or null if the run no longer needs a slot. Calling again with the same lease returns the same attempt.</summary>
+    /// <summary>
+    /// Begins the run's next attempt after the pool has leased a compute slot to the run. Returns the attempt's assignment, or null if the
+    /// run no longer needs a compute slot. Calling this method again with the same slot lease returns the same attempt.
+    /// </summary>
     [Alias("BeginAttempt")]
     Task<AttemptAssignment?> BeginAttemptAsync(
         string slot,
@@ -62,7 +71,10 @@ public interface ITrainingRunGrain : IGrainWithStringKey
     [Alias("Complete")]
     Task<AttemptDirective> CompleteAsync(AttemptResult result, CancellationToken cancellationToken);
 
-    /// <summary>Registers an intermediate version while the attempt continues. Sending the same result again does not create another version.</summary>
+    /// <summary>
+    /// Registers an intermediate model version while the training attempt continues. Sending the same result again does not create another
+    /// model version.
+    /// </summary>
     [Alias("Publish")]
     Task<AttemptDirective> PublishAsync(AttemptResult result, CancellationToken cancellationToken);
 

@@ -3,14 +3,14 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// Describes the baseline and the predictions of one model output. The stored baseline can later be scored on other rows.
-/// The distribution of the predictions is the reference for detecting output drift.
+/// Describes the baseline and the predictions of one model output. The baseline is stored so that it can later be scored on other rows.
+/// Drift monitoring compares later predictions with the stored distribution of predictions.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutputSummary")]
 public sealed record OutputSummary
 {
-    /// <summary>The class labels; <c>false</c> and <c>true</c> for a binary output. Empty for a regression output.</summary>
+    /// <summary>The output's class labels, which are <c>false</c> and <c>true</c> for a binary output. A regression output has no class labels.</summary>
     [Id(0)]
     public IReadOnlyList<string> Classes
     {
@@ -18,7 +18,10 @@ public sealed record OutputSummary
         init;
     }
 
-    /// <summary>Training rows per class. The baseline predicts the most frequent class, with the class frequencies as probabilities.</summary>
+    /// <summary>
+    /// The number of training rows in each class. The baseline predicts the most frequent class, with the class frequencies as
+    /// probabilities.
+    /// </summary>
     [Id(1)]
     public IReadOnlyList<long> TrainingCounts
     {
@@ -26,15 +29,18 @@ public sealed record OutputSummary
         init;
     }
 
-    /// <summary>The class that precision, recall, F1 and PR AUC refer to. Null unless there are exactly two classes.</summary>
+    /// <summary>The class that precision, recall, F1 and PR AUC refer to. The positive class is null unless the output has exactly two classes.</summary>
     [Id(2)]
     public string? PositiveClass { get; init; }
 
-    /// <summary>The constant that a regression baseline predicts: the mean of the training targets, or their quantile for a quantile output. Null for classification.</summary>
+    /// <summary>
+    /// The constant that a regression baseline predicts, or null for classification. The baseline predicts the mean of the training targets
+    /// or, for quantile regression, the matching quantile of the targets.
+    /// </summary>
     [Id(3)]
     public double? BaselineValue { get; init; }
 
-    /// <summary>Evaluated rows per predicted class.</summary>
+    /// <summary>The number of evaluated rows for which the model predicted each class.</summary>
     [Id(4)]
     public IReadOnlyList<long> PredictedCounts
     {
@@ -50,11 +56,14 @@ public sealed record OutputSummary
         init;
     }
 
-    /// <summary>The mean of the predicted numbers. Null for classes.</summary>
+    /// <summary>The mean of a regression output's predictions, or null for a classification output.</summary>
     [Id(6)]
     public double? PredictedMean { get; init; }
 
-    /// <summary>The quantile that a number output predicts, 0 to 1. Null if the output predicts the mean or a class.</summary>
+    /// <summary>
+    /// The quantile that the output predicts in quantile regression, from 0 to 1. The quantile is null if the output predicts a mean or a
+    /// class.
+    /// </summary>
     [Id(7)]
     public float? Quantile { get; init; }
 }

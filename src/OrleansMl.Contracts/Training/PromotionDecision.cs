@@ -9,7 +9,7 @@ public sealed record PromotionDecision
     [Id(0)]
     public required string Alias { get; init; }
 
-    /// <summary>Whether the alias moved.</summary>
+    /// <summary>Whether the alias was moved to the new model version.</summary>
     [Id(1)]
     public required bool Promoted { get; init; }
 

@@ -11,7 +11,7 @@ public sealed record RunCheck
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The model that would get a version.</summary>
+    /// <summary>The model under which the run would register a new version.</summary>
     [Id(1)]
     public required string Model { get; init; }
 
@@ -19,7 +19,7 @@ public sealed record RunCheck
     [Id(2)]
     public required DatasetVersionId Dataset { get; init; }
 
-    /// <summary>Rows by split: <c>train</c>, <c>validation</c>, <c>test</c>.</summary>
+    /// <summary>The number of rows in each split: <c>train</c>, <c>validation</c> and <c>test</c>.</summary>
     [Id(3)]
     public required IReadOnlyDictionary<string, long> Rows { get; init; }
 
@@ -35,7 +35,7 @@ public sealed record RunCheck
     [Id(6)]
     public required long Parameters { get; init; }
 
-    /// <summary>The complete configuration as YAML, including omitted keys that were inferred from the data.</summary>
+    /// <summary>The complete configuration as YAML, including the settings that you omitted and that were inferred from the data.</summary>
     [Id(7)]
     public required string Configuration { get; init; }
 

@@ -9,15 +9,18 @@ public sealed record RunCheckFeature
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The dataset's column.</summary>
+    /// <summary>The dataset column that supplies the feature's values.</summary>
     [Id(1)]
     public required string Column { get; init; }
 
-    /// <summary><c>number</c>, <c>category</c>, <c>binary</c>, …</summary>
+    /// <summary>The feature's type, such as <c>number</c>, <c>category</c> or <c>binary</c>.</summary>
     [Id(2)]
     public required string Type { get; init; }
 
-    /// <summary>A summary of the column's values: the range, or the number of distinct values and the most frequent ones.</summary>
+    /// <summary>
+    /// A summary of the column's values. The summary gives either the range of the values, or the number of distinct values and the most
+    /// frequent values.
+    /// </summary>
     [Id(3)]
     public required string Values { get; init; }
 

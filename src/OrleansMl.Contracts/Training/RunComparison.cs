@@ -6,9 +6,9 @@ public sealed record RunComparison
     /// <summary>The split.</summary>
     public required string Split { get; init; }
 
-    /// <summary>The dataset version that all of them used.</summary>
+    /// <summary>The dataset version that all compared runs used.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The runs, in request order.</summary>
+    /// <summary>The compared runs, in the order in which the request listed them.</summary>
     public required IReadOnlyList<ComparedRun> Runs { get; init; }
 }

@@ -3,12 +3,15 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>The options of a run's submission that are not part of its configuration.</summary>
 public sealed record RunSubmitOptions
 {
-    /// <summary>The priority, -100 to 100; higher values run sooner.</summary>
+    /// <summary>The run's priority, from -100 to 100. Runs with a higher priority start sooner.</summary>
     public int Priority { get; init; }
 
     /// <summary>Whether to return an earlier run with the same configuration and data instead of starting a new one.</summary>
     public bool Reuse { get; init; }
 
-    /// <summary>Whether to fit a handful of rows first, and to fail the run if the configuration cannot.</summary>
+    /// <summary>
+    /// Whether to run a sanity check before training. The sanity check trains on a handful of rows, and fails the run if the model cannot
+    /// fit them.
+    /// </summary>
     public bool Sanity { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A silo's heartbeat to the pool, which renews the leases of the listed slots.</summary>
+/// <summary>The heartbeat that a silo sends to the pool of compute slots. Each heartbeat renews the leases of the slots that it lists.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SiloSlotsReport")]
 public sealed record SiloSlotsReport
@@ -9,7 +9,10 @@ public sealed record SiloSlotsReport
     [Id(0)]
     public required string Silo { get; init; }
 
-    /// <summary>A number that increases each time the silo starts. Slot leases from before the silo's latest start are no longer valid.</summary>
+    /// <summary>
+    /// A number that increases each time the silo starts. Leases on compute slots that were granted before the silo's latest start are no
+    /// longer valid.
+    /// </summary>
     [Id(1)]
     public required long Incarnation { get; init; }
 
@@ -26,15 +29,21 @@ public sealed record SiloSlotsReport
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The reason why the silo currently accepts no new tasks, for example a full disk; null if it accepts them.</summary>
+    /// <summary>The reason why the silo currently accepts no new tasks, for example a full disk. The value is null while the silo reports no problem.</summary>
     [Id(5)]
     public string? Problem { get; init; }
 
-    /// <summary>The slots for tasks that run inside the silo's process, by kind. The list is empty for silos of release 0.1.0.</summary>
+    /// <summary>
+    /// The slots for background tasks that run inside the silo's own process. Each background-task slot serves one kind of task. Silos of
+    /// release 0.1.0 report no background-task slots.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<SlotReport> WorkSlots { get; init; } = [];
 
-    /// <summary>The idle slots whose device is unavailable. They are kept out of <see cref="Slots"/> because release 0.2.0 would assign work to any slot listed there.</summary>
+    /// <summary>
+    /// The idle compute slots whose device is unavailable. Unavailable slots are omitted from <see cref="Slots"/>, because release 0.2.0
+    /// would assign work to every slot in that list.
+    /// </summary>
     [Id(7)]
     public IReadOnlyList<SlotReport> UnavailableSlots { get; init; } = [];
 }

@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The state of a slot as reported by its silo.</summary>
+/// <summary>The state of a compute slot, as reported by its silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SlotReport")]
 public sealed record SlotReport
 {
-    /// <summary>Id: silo name, slash, device, for example <c>silo-1/cuda:0</c>.</summary>
+    /// <summary>The slot's ID, which consists of the silo's name, a slash and the device, for example <c>silo-1/cuda:0</c>.</summary>
     [Id(0)]
     public required string Slot { get; init; }
 
-    /// <summary><c>cpu</c> or <c>cuda</c>.</summary>
+    /// <summary>The type of the slot's device: <c>cpu</c> or <c>cuda</c>.</summary>
     [Id(1)]
     public required string Accelerator { get; init; }
 
@@ -17,15 +17,18 @@ public sealed record SlotReport
     [Id(2)]
     public TrainingRunId? Run { get; init; }
 
-    /// <summary>The attempt's number; 0 when the slot is idle.</summary>
+    /// <summary>The number of the attempt that the slot is executing, or 0 if the slot is idle.</summary>
     [Id(3)]
     public int Attempt { get; init; }
 
-    /// <summary>The type and id of the slot's task if it is not a training run, such as <c>work/import-4f7k</c>.</summary>
+    /// <summary>
+    /// The type and ID of the task that the slot is executing, such as <c>work/import-4f7k</c>. The value is set only for tasks other than
+    /// training runs.
+    /// </summary>
     [Id(4)]
     public string? Work { get; init; }
 
-    /// <summary>The reason why the slot's device is unavailable; null if it is available.</summary>
+    /// <summary>The reason why the slot's device is unavailable, or null if the device is available.</summary>
     [Id(5)]
     public string? Problem { get; init; }
 }

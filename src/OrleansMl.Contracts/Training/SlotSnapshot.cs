@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The state of a slot as recorded by the pool.</summary>
+/// <summary>The state of a compute slot, as recorded by the cluster's pool of slots.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SlotSnapshot")]
 public sealed record SlotSnapshot
@@ -9,15 +9,15 @@ public sealed record SlotSnapshot
     [Id(0)]
     public required string Slot { get; init; }
 
-    /// <summary><c>cpu</c> or <c>cuda</c>.</summary>
+    /// <summary>The type of the slot's device: <c>cpu</c> or <c>cuda</c>.</summary>
     [Id(1)]
     public required string Accelerator { get; init; }
 
-    /// <summary>The run that holds the slot.</summary>
+    /// <summary>The training run that occupies the slot.</summary>
     [Id(2)]
     public TrainingRunId? Run { get; init; }
 
-    /// <summary>The number of that run's attempt.</summary>
+    /// <summary>The number of the training attempt that occupies the slot.</summary>
     [Id(3)]
     public int Attempt { get; init; }
 
@@ -25,15 +25,18 @@ public sealed record SlotSnapshot
     [Id(4)]
     public bool Draining { get; init; }
 
-    /// <summary>Age of its silo's last report.</summary>
+    /// <summary>The number of seconds since the slot's silo last sent a heartbeat.</summary>
     [Id(5)]
     public double SecondsSinceHeartbeat { get; init; }
 
-    /// <summary>The reason why the slot currently accepts no new tasks, for example a failed device or a full disk; null if it accepts them.</summary>
+    /// <summary>
+    /// The reason why the slot currently accepts no new tasks, for example a failed device or a full disk. The value is null while the slot
+    /// has no problem.
+    /// </summary>
     [Id(6)]
     public string? Problem { get; init; }
 
-    /// <summary>The id of the task that holds the slot, if it is not a training run.</summary>
+    /// <summary>The ID of the task that occupies the slot, if that task is not a training run.</summary>
     [Id(7)]
     public string? Work { get; init; }
 }

@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.TrainingEvent")]
 public sealed record TrainingEvent
 {
-    /// <summary>Increases by one per event; resume watching from the last number seen.</summary>
+    /// <summary>
+    /// The event's sequence number, which increases by one per event. A client that reconnects resumes watching from the last sequence
+    /// number that it received.
+    /// </summary>
     [Id(0)]
     public required long Sequence { get; init; }
 

@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The pool: slots and queue.</summary>
+/// <summary>The current state of the cluster's compute slots and of the queue of waiting runs.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingPoolSnapshot")]
 public sealed record TrainingPoolSnapshot
 {
-    /// <summary>All live slots.</summary>
+    /// <summary>The compute slots of all silos that are alive.</summary>
     [Id(0)]
     public required IReadOnlyList<SlotSnapshot> Slots { get; init; }
 
-    /// <summary>Waiting runs, next first.</summary>
+    /// <summary>The waiting runs in queue order, starting with the run that is next.</summary>
     [Id(1)]
     public required IReadOnlyList<TrainingRunId> Queue { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record TrainingPoolSnapshot
     [Id(2)]
     public int QueueLimit { get; init; }
 
-    /// <summary>The slots dedicated to each task kind.</summary>
+    /// <summary>The number of slots that are dedicated to each kind of background task.</summary>
     [Id(3)]
     public IReadOnlyDictionary<string, int> WorkSlots { get; init; } =
         new Dictionary<string, int>();

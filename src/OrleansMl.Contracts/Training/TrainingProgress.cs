@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.TrainingProgress")]
 public sealed record TrainingProgress
 {
-    /// <summary>Optimizer steps done.</summary>
+    /// <summary>The number of optimizer steps completed so far.</summary>
     [Id(0)]
     public required long Step { get; init; }
 

@@ -1,25 +1,28 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The phase of a run. Queued → Running → Registering → Succeeded; any non-terminal phase may become Cancelled or Failed; Cancelled and Failed may be resumed to Queued.</summary>
+/// <summary>
+/// The phase of a training run. A successful run passes through Queued, Running, Registering and Succeeded, in that order. A run that has
+/// not ended can become Cancelled or Failed from any phase. Resuming a cancelled or failed run returns it to Queued.
+/// </summary>
 [GenerateSerializer]
 [Alias("oml.TrainingRunPhase")]
 public enum TrainingRunPhase
 {
-    /// <summary>Waiting for a compute slot.</summary>
+    /// <summary>The run is waiting for a compute slot.</summary>
     Queued = 0,
 
-    /// <summary>An attempt holds a slot.</summary>
+    /// <summary>An attempt of the run is executing on a compute slot.</summary>
     Running = 1,
 
-    /// <summary>Trained; its model version is being registered.</summary>
+    /// <summary>Training has finished, and the model version is being registered.</summary>
     Registering = 2,
 
-    /// <summary>The model version is registered.</summary>
+    /// <summary>The run has finished, and its model version is registered.</summary>
     Succeeded = 3,
 
     /// <summary>The run failed; its error gives the reason.</summary>
     Failed = 4,
 
-    /// <summary>Stopped on request.</summary>
+    /// <summary>The run was stopped because a caller cancelled it.</summary>
     Cancelled = 5,
 }

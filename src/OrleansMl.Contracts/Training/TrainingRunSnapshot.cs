@@ -17,11 +17,11 @@ public sealed record TrainingRunSnapshot
     [Id(2)]
     public required TrainingRunPhase Phase { get; init; }
 
-    /// <summary>The newest attempt's number; 0 before the first.</summary>
+    /// <summary>The number of the run's newest attempt, or 0 if no attempt has started yet.</summary>
     [Id(3)]
     public int Attempt { get; init; }
 
-    /// <summary>The position in the queue, where 1 is next; null if not queued.</summary>
+    /// <summary>The run's position in the queue, where 1 is next. The position is null if the run is not queued.</summary>
     [Id(4)]
     public int? QueuePosition { get; init; }
 
@@ -65,11 +65,11 @@ public sealed record TrainingRunSnapshot
     [Id(14)]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Seconds spent in attempts.</summary>
+    /// <summary>The total duration of the run's attempts, in seconds.</summary>
     [Id(15)]
     public double TrainingSeconds { get; init; }
 
-    /// <summary>The final weights, safetensors.</summary>
+    /// <summary>The final weights, in safetensors format.</summary>
     [Id(16)]
     public Artifacts.ArtifactId? Weights { get; init; }
 
@@ -77,7 +77,10 @@ public sealed record TrainingRunSnapshot
     [Id(17)]
     public bool CancelRequested { get; init; }
 
-    /// <summary>Notes about the run, one sentence each, such as excluded rows, defaults inferred from the data or an alias that was not moved.</summary>
+    /// <summary>
+    /// Notes about the run, one sentence each. For example, a note can report excluded rows, a default inferred from the data, or an alias
+    /// that was not moved.
+    /// </summary>
     [Id(18)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
@@ -85,11 +88,17 @@ public sealed record TrainingRunSnapshot
     [Id(19)]
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
 
-    /// <summary>The reason why no compute slot can take the queued run. Null if the run is not queued, or if it is only waiting for a busy slot.</summary>
+    /// <summary>
+    /// The reason why no compute slot can take the queued run. The reason is null if the run is not queued, or if it is only waiting for a
+    /// busy slot to become free.
+    /// </summary>
     [Id(25)]
     public string? WaitingReason { get; init; }
 
-    /// <summary>The results of the training diagnostics, which are also available during training and after a failure. Null if there is nothing to report yet. Always null for differentially private and online training.</summary>
+    /// <summary>
+    /// The results of the training diagnostics, which are available during training and even after a failure. The diagnostics are null if
+    /// there is nothing to report yet. Differentially private training and online training never report diagnostics.
+    /// </summary>
     [Id(30)]
     public Diagnostics.TrainingDiagnostics? Diagnostics { get; init; }
 }

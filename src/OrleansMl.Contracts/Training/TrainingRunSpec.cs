@@ -2,12 +2,15 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>An immutable training request. The YAML configuration is authoritative. The other properties repeat the settings that the cluster needs to schedule the run.</summary>
+/// <summary>
+/// An immutable training request. The YAML in <see cref="Config"/> is the authoritative source of the run's settings. The properties other
+/// than <see cref="Config"/> repeat the settings that the cluster needs to schedule the run.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSpec")]
 public sealed record TrainingRunSpec
 {
-    /// <summary>The whole configuration, YAML.</summary>
+    /// <summary>The complete training configuration, as YAML.</summary>
     [Id(0)]
     public required string Config { get; init; }
 
@@ -15,7 +18,7 @@ public sealed record TrainingRunSpec
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>Model that the version is registered under.</summary>
+    /// <summary>The model under which the run registers its new version.</summary>
     [Id(2)]
     public required string Model { get; init; }
 
@@ -23,19 +26,28 @@ public sealed record TrainingRunSpec
     [Id(3)]
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
-    /// <summary>The accelerator that the slot must have: <c>cpu</c>, <c>cuda</c>, or <c>auto</c> for a free GPU if there is one and a CPU otherwise.</summary>
+    /// <summary>
+    /// The accelerator that the run needs: <c>cpu</c>, <c>cuda</c> or <c>auto</c>. With <c>auto</c>, the run uses a GPU if one is free, and
+    /// a CPU otherwise.
+    /// </summary>
     [Id(4)]
     public required string Accelerator { get; init; }
 
-    /// <summary>The limit on failed attempts, after which the run itself fails. An attempt does not count if its silo crashed or left the cluster.</summary>
+    /// <summary>
+    /// The number of failed attempts after which the run itself fails. An attempt does not count as failed if its silo crashed or left the
+    /// cluster.
+    /// </summary>
     [Id(5)]
     public int MaxAttempts { get; init; } = 3;
 
-    /// <summary>The conditions that must all hold for the alias to move. If empty, the alias does not move.</summary>
+    /// <summary>
+    /// The conditions that must all be true for <see cref="PromotionAlias"/> to move to the new model version. If the run has no promotion
+    /// rules, the alias does not move.
+    /// </summary>
     [Id(6)]
     public IReadOnlyList<string> PromotionRules { get; init; } = [];
 
-    /// <summary>The alias that the rules move.</summary>
+    /// <summary>The alias that moves to the new model version if all promotion rules pass.</summary>
     [Id(7)]
     public string PromotionAlias { get; init; } = "champion";
 
@@ -43,45 +55,58 @@ public sealed record TrainingRunSpec
     [Id(8)]
     public int KeepCheckpoints { get; init; } = 2;
 
-    /// <summary>Labels that the slot's silo must have, with these values.</summary>
+    /// <summary>The labels and label values that a silo must have to execute the run.</summary>
     [Id(9)]
     public IReadOnlyDictionary<string, string> RequiredLabels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>Whether omitted settings are inferred from the data. If false, the run uses the fixed defaults of release 0.1.0. The value is false when a silo of that release submitted the run or might resume it.</summary>
+    /// <summary>
+    /// Whether omitted settings are inferred from the data. If <c>DataDecides</c> is false, the run uses the fixed defaults of release
+    /// 0.1.0. <c>DataDecides</c> is false when a silo of release 0.1.0 submitted the run or might resume it.
+    /// </summary>
     [Id(10)]
     public bool DataDecides { get; init; }
 
-    /// <summary>The submitter. Among runs of equal priority, the submitter with fewer slots is scheduled first.</summary>
+    /// <summary>
+    /// The caller who submitted the run. Among runs of equal priority, the run whose submitter currently occupies fewer compute slots is
+    /// scheduled first.
+    /// </summary>
     [Id(11)]
     public string SubmittedBy { get; init; } = "";
 
-    /// <summary>The priority, -100 to 100; higher values are scheduled first.</summary>
+    /// <summary>The run's priority, from -100 to 100. Runs with a higher priority are scheduled first.</summary>
     [Id(12)]
     public int Priority { get; init; }
 
-    /// <summary>The version to warm-start from; null trains from scratch.</summary>
+    /// <summary>The model version to warm-start from, or null to train from scratch.</summary>
     [Id(13)]
     public TrainingStart? Start { get; init; }
 
-    /// <summary>The number of slots that train the model together.</summary>
+    /// <summary>The number of compute slots that train the model together.</summary>
     [Id(14)]
     public int Workers { get; init; } = 1;
 
-    /// <summary>The topic whose events the run trains on; null trains on the dataset's rows.</summary>
+    /// <summary>The topic whose events the run trains on, or null if the run trains on the dataset's rows.</summary>
     [Id(15)]
     public string? Topic { get; init; }
 
-    /// <summary>The data that the model needs. If the run uses feature views, this property names the original dataset, while <see cref="Dataset"/> names the joined rows. Null for runs submitted by release 0.2.0 or earlier.</summary>
+    /// <summary>
+    /// The source of each model input: a dataset column or a feature view. If the run uses feature views, <c>Data</c> names the original dataset,
+    /// while <see cref="Dataset"/> names the dataset with the features joined to it. <c>Data</c> is null for runs that release 0.2.0 or
+    /// earlier submitted.
+    /// </summary>
     [Id(20)]
     public Models.DataRequirement? Data { get; init; }
 
-    /// <summary>Whether each attempt first fits a handful of rows, and fails the run if the configuration cannot.</summary>
+    /// <summary>
+    /// Whether each attempt starts with a sanity check. The sanity check trains on a handful of rows, and fails the run if the model cannot
+    /// fit them.
+    /// </summary>
     [Id(35)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksSanity { get; init; }
 
-    /// <summary>The differential privacy that the run provides; null if it trains without it.</summary>
+    /// <summary>The differential privacy guarantee that the run provides, or null if the run trains without differential privacy.</summary>
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyGuarantee? Privacy { get; init; }

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A run's summary in the catalogue, serialized with <see cref="ContractsJson"/>. Its progress may lag by a few seconds.</summary>
+/// <summary>
+/// A run's summary in the catalogue, serialized with <see cref="ContractsJson"/>. The progress in a run's summary may lag behind the run by
+/// a few seconds.
+/// </summary>
 public sealed record TrainingRunSummary
 {
     /// <summary>The run's id.</summary>
@@ -9,10 +12,10 @@ public sealed record TrainingRunSummary
     /// <summary>The run's display name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Model that the version is registered under.</summary>
+    /// <summary>The model under which the run registers its new version.</summary>
     public required string Model { get; init; }
 
-    /// <summary>The dataset version it trains on.</summary>
+    /// <summary>The dataset version that the run trains on.</summary>
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
     /// <summary>The requested accelerator: <c>cpu</c>, <c>cuda</c> or <c>auto</c>.</summary>
@@ -21,7 +24,7 @@ public sealed record TrainingRunSummary
     /// <summary>The run's phase.</summary>
     public required TrainingRunPhase Phase { get; init; }
 
-    /// <summary>The newest attempt's number; 0 before the first.</summary>
+    /// <summary>The number of the run's newest attempt, or 0 if no attempt has started yet.</summary>
     public int Attempt { get; init; }
 
     /// <summary>The run's progress.</summary>
@@ -36,19 +39,25 @@ public sealed record TrainingRunSummary
     /// <summary>When the run ended.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Seconds spent in attempts.</summary>
+    /// <summary>The total duration of the run's attempts, in seconds.</summary>
     public double TrainingSeconds { get; init; }
 
     /// <summary>The model version that the run registered.</summary>
     public Models.ModelVersionId? Version { get; init; }
 
-    /// <summary>Whether that version received the alias; null before registration or without promotion rules.</summary>
+    /// <summary>
+    /// Whether the promotion alias was moved to the run's model version. The value is null until the version is registered, and for runs
+    /// without promotion rules.
+    /// </summary>
     public bool? Promoted { get; init; }
 
-    /// <summary>The split that <see cref="Metrics"/> were measured on: test, else validation, else train; null before the end.</summary>
+    /// <summary>
+    /// The split on which <see cref="Metrics"/> were measured, or null until the run ends. The summary uses the first available split in
+    /// the order test, validation, train.
+    /// </summary>
     public string? Split { get; init; }
 
-    /// <summary>The final model's scores by name, for example <c>accuracy</c>; at most 16.</summary>
+    /// <summary>Up to 16 of the final model's scores, by metric name, for example <c>accuracy</c>.</summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 

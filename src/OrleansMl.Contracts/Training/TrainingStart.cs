@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The version from which a run warm-starts, resolved when the run was submitted.</summary>
+/// <summary>The model version from which a run warm-starts. The warm-start version is resolved when the run is submitted.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingStart")]
 public sealed record TrainingStart
@@ -9,11 +9,11 @@ public sealed record TrainingStart
     [Id(0)]
     public required Models.ModelVersionId Version { get; init; }
 
-    /// <summary>An ONNX file that contains the version's network plan.</summary>
+    /// <summary>An ONNX file that contains the description of the model version's network architecture.</summary>
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
-    /// <summary>Its weights.</summary>
+    /// <summary>The weights of the model version from which the run warm-starts.</summary>
     [Id(2)]
     public required Artifacts.ArtifactId Weights { get; init; }
 
@@ -21,15 +21,21 @@ public sealed record TrainingStart
     [Id(3)]
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
-    /// <summary>The time at which the model version's training rows end; null unless its dataset is split by time.</summary>
+    /// <summary>
+    /// The point in time up to which the model version's training rows reach. The value is null unless the model version's dataset is split
+    /// by time.
+    /// </summary>
     [Id(10)]
     public Datasets.SplitBoundary? TrainedUntil { get; init; }
 
-    /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
+    /// <summary>Whether the model version was trained with cross-validation, which means that it was also trained on the validation rows.</summary>
     [Id(11)]
     public bool IsCrossValidated { get; init; }
 
-    /// <summary>Whether inferred inputs keep the types that they have in the version. False for runs that release 0.2.0 submitted or may resume.</summary>
+    /// <summary>
+    /// Whether inputs with an inferred type keep the type that they have in the warm-start model version. <c>KeepsInputTypes</c> is false
+    /// for runs that a silo of release 0.2.0 submitted or might resume.
+    /// </summary>
     [Id(12)]
     public bool KeepsInputTypes { get; init; }
 }

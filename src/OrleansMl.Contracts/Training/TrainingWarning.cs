@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A finding that casts doubt on a run's scores, such as target leakage. Promotion rules count warnings by code: <c>warnings.target_leakage == 0</c>.</summary>
+/// <summary>
+/// A finding that casts doubt on a run's scores, such as target leakage. A promotion rule can test the number of warnings with a given
+/// code, as in <c>warnings.target_leakage == 0</c>.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingWarning")]
 public sealed record TrainingWarning
@@ -13,7 +16,7 @@ public sealed record TrainingWarning
     [Id(1)]
     public string? Column { get; init; }
 
-    /// <summary>The finding, the measurement behind it and the fix.</summary>
+    /// <summary>A message that describes the finding, the measurement that supports it, and how to fix the problem.</summary>
     [Id(2)]
     public required string Message { get; init; }
 }

@@ -3,10 +3,10 @@ namespace OrleansMl.Contracts.Training;
 /// <summary>The values of <see cref="TrainingWarning.Code"/>.</summary>
 public static class TrainingWarningCodes
 {
-    /// <summary>One input nearly determines the target, or a feature view's value contains the row's own label.</summary>
+    /// <summary>A single input almost determines the target, or a feature from the feature store was computed from the row's own label.</summary>
     public const string TargetLeakage = "target_leakage";
 
-    /// <summary>Held-out rows also occur in training, more often than chance explains.</summary>
+    /// <summary>Held-out rows also occur in the training split, more often than would be expected by chance.</summary>
     public const string TrainTestOverlap = "train_test_overlap";
 
     /// <summary>The model scores far better on its training rows than on held-out rows.</summary>
@@ -15,10 +15,10 @@ public static class TrainingWarningCodes
     /// <summary>The target is autocorrelated along a date column, but the rows were not split by time.</summary>
     public const string TemporalLeakage = "temporal_leakage";
 
-    /// <summary>An entity's rows have similar targets and occur on both sides of the split.</summary>
+    /// <summary>Rows of the same entity, such as a customer, have similar targets and occur in both the training and the held-out data.</summary>
     public const string GroupLeakage = "group_leakage";
 
-    /// <summary>A tuned decision threshold misses its target, predicts one class only, or rests on too few rows.</summary>
+    /// <summary>A tuned decision threshold misses its target metric value, makes the model predict only one class, or was tuned on too few rows.</summary>
     public const string DecisionThreshold = "decision_threshold";
 
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>

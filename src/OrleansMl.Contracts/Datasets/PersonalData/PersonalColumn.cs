@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets.PersonalData;
 
-/// <summary>A column that looks like personal data, or that an import was told to treat as such.</summary>
+/// <summary>A column that looks like personal data, or that the caller marked as personal data for an import.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PersonalColumn")]
 public sealed record PersonalColumn
@@ -9,7 +9,10 @@ public sealed record PersonalColumn
     [Id(0)]
     public required string Column { get; init; }
 
-    /// <summary>What the values look like; empty if the caller or an earlier import chose the column.</summary>
+    /// <summary>
+    /// The kinds of personal data that the column's values resemble. The list is empty if the column was not detected but selected by the
+    /// caller or by an earlier import.
+    /// </summary>
     [Id(1)]
     public IReadOnlyList<PersonalDataKind> Kinds { get; init; } = [];
 
@@ -17,11 +20,14 @@ public sealed record PersonalColumn
     [Id(2)]
     public bool InText { get; init; }
 
-    /// <summary>What the import did; null if the column was only flagged and is stored unchanged.</summary>
+    /// <summary>The action that the import applied to the column, or null if the column was only flagged and is stored unchanged.</summary>
     [Id(3)]
     public PersonalDataAction? Action { get; init; }
 
-    /// <summary>For a pseudonymized column: the project whose key was used. Columns with the same key can be joined.</summary>
+    /// <summary>
+    /// The project whose secret key was used to pseudonymize the column. Columns that were pseudonymized with the same key can be joined,
+    /// because equal values get equal pseudonyms.
+    /// </summary>
     [Id(4)]
     public string? KeyProject { get; init; }
 }

@@ -8,7 +8,7 @@ public enum PersonalDataAction
     /// <summary>Stores the values unchanged, without a warning.</summary>
     Keep = 0,
 
-    /// <summary>Leaves the column out.</summary>
+    /// <summary>Leaves the column out of the imported dataset.</summary>
     Drop = 1,
 
     /// <summary>Replaces each value with a keyed hash. Within a project, equal values get equal pseudonyms.</summary>

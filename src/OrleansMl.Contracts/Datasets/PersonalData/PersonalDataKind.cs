@@ -20,7 +20,7 @@ public enum PersonalDataKind
     /// <summary>An IPv4 or IPv6 address.</summary>
     IpAddress = 4,
 
-    /// <summary>A number that a state assigns to a person, such as a social security number.</summary>
+    /// <summary>A government-issued ID number of a person, such as a social security number.</summary>
     NationalId = 5,
 
     /// <summary>A person's name.</summary>

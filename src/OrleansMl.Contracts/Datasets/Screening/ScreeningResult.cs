@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Datasets.Screening;
 
-/// <summary>The result of a <c>screen</c> task, which ranks the rows of a dataset version by how likely they are mislabeled or poisoned.</summary>
+/// <summary>The result of a <c>screen</c> task, which ranks the rows of a dataset version by how likely they are to be mislabeled or poisoned.</summary>
 public sealed record ScreeningResult
 {
-    /// <summary>The task's file with all ranked rows, as CSV.</summary>
+    /// <summary>The name of the task's output file that lists all ranked rows as CSV.</summary>
     public const string RowsFile = "rows.csv";
 
     /// <summary>The screened version.</summary>
@@ -12,33 +12,42 @@ public sealed record ScreeningResult
     /// <summary>The label column.</summary>
     public required string Target { get; init; }
 
-    /// <summary>The number of rows that have a label, which are the ones ranked.</summary>
+    /// <summary>The number of rows that were ranked. Only rows that have a label are ranked.</summary>
     public required int Rows { get; init; }
 
     /// <summary>The number of rows flagged as mislabeled.</summary>
     public required int Mislabeled { get; init; }
 
-    /// <summary>The score from which rows were flagged as mislabeled: <c>min_score</c>, or else the lowest flagged score. Null if there is neither.</summary>
+    /// <summary>
+    /// The score at or above which rows were flagged as mislabeled. The threshold is <c>min_score</c> if that option was set, and otherwise
+    /// the lowest score of any flagged row. The threshold is null if <c>min_score</c> was not set and no row was flagged as mislabeled.
+    /// </summary>
     public double? Threshold { get; init; }
 
-    /// <summary>The number of rows flagged for a backdoor trigger.</summary>
+    /// <summary>The number of rows that were flagged because they contain a backdoor trigger.</summary>
     public required int Poisoned { get; init; }
 
-    /// <summary>The estimated fraction of wrong labels among the rows without a trigger, 0 to 1.</summary>
+    /// <summary>The estimated fraction of wrong labels, from 0 to 1, among the rows that contain no backdoor trigger.</summary>
     public required double NoiseRate { get; init; }
 
-    /// <summary>The accuracy of the out-of-fold predictions against the given labels, 0 to 1. Rows with a backdoor trigger are excluded.</summary>
+    /// <summary>
+    /// The accuracy of the out-of-fold predictions against the dataset's labels, from 0 to 1. Rows with a backdoor trigger do not count
+    /// towards the accuracy.
+    /// </summary>
     public required double Accuracy { get; init; }
 
     /// <summary>The suspected backdoors.</summary>
     public required IReadOnlyList<SuspectedBackdoor> Backdoors { get; init; }
 
-    /// <summary>The first 100 rows of the ranking.</summary>
+    /// <summary>The 100 rows that are most likely to be mislabeled or poisoned.</summary>
     public required IReadOnlyList<SuspectRow> Top { get; init; }
 
-    /// <summary>Notes on what was not checked and how far the flags can be trusted, one sentence each.</summary>
+    /// <summary>Notes that say what screening did not check and how reliable the flagged rows are. Each note is one sentence.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
-    /// <summary>The dataset version without the flagged rows; null unless <c>save_as</c> was given.</summary>
+    /// <summary>
+    /// The cleaned dataset version, which omits the flagged rows. A cleaned version is saved only if <c>save_as</c> was given, and is
+    /// otherwise null.
+    /// </summary>
     public DatasetVersionId? Saved { get; init; }
 }

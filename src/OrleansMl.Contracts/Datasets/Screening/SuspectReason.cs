@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Datasets.Screening;
 
-/// <summary>Why a row is flagged.</summary>
+/// <summary>The reason why screening flagged a row.</summary>
 public enum SuspectReason
 {
-    /// <summary>Models that were not trained on the row find its label improbable.</summary>
+    /// <summary>The row is probably mislabeled: models that were not trained on the row assign a low probability to its label.</summary>
     Mislabeled = 0,
 
     /// <summary>The row's image contains a backdoor trigger.</summary>

@@ -1,23 +1,23 @@
 namespace OrleansMl.Contracts.Datasets.Screening;
 
-/// <summary>A row of a dataset, with the evidence against its label.</summary>
+/// <summary>A row of a dataset, with the evidence that its label may be wrong.</summary>
 public sealed record SuspectRow
 {
-    /// <summary>The row's position in the dataset version, from 0.</summary>
+    /// <summary>The row's zero-based position in the dataset version.</summary>
     public required long Row { get; init; }
 
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>.</summary>
+    /// <summary>The row's split: <c>train</c>, <c>validation</c> or <c>test</c>.</summary>
     public required string Split { get; init; }
 
     /// <summary>The label in the dataset.</summary>
     public required string GivenLabel { get; init; }
 
-    /// <summary>The most probable label. If the row's label looks correct, the suggestion equals that label.</summary>
+    /// <summary>The most probable label for the row. If the row's existing label looks correct, the suggested label is the existing label.</summary>
     public required string SuggestedLabel { get; init; }
 
-    /// <summary>The estimated probability that the given label is wrong, 0 to 1. It is 1 for rows with a backdoor trigger.</summary>
+    /// <summary>The estimated probability, from 0 to 1, that the row's label is wrong. A row with a backdoor trigger always scores 1.</summary>
     public required double Score { get; init; }
 
-    /// <summary>Why the row is flagged; null if it is not.</summary>
+    /// <summary>The reason why the row was flagged, or null if the row was not flagged.</summary>
     public SuspectReason? Reason { get; init; }
 }

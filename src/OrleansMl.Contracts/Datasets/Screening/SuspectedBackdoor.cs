@@ -9,9 +9,9 @@ public sealed record SuspectedBackdoor
     /// <summary>The backdoor's target class: the label of the images that contain the pattern.</summary>
     public required string Label { get; init; }
 
-    /// <summary>Up to 16 pixels of the pattern. Pixels that have the same value in most clean images are left out.</summary>
+    /// <summary>Up to 16 pixels of the trigger pattern. A pixel is not listed if most clean images have the same value at that position.</summary>
     public required IReadOnlyList<TriggerPixel> Pixels { get; init; }
 
-    /// <summary>The number of rows with the pattern and the label.</summary>
+    /// <summary>The number of rows that contain the trigger pattern and have the backdoor's target label.</summary>
     public required int Rows { get; init; }
 }

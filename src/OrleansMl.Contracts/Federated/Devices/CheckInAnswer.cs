@@ -2,11 +2,14 @@ using System.ComponentModel;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The response to a check-in: a task, or the time to check in again.</summary>
+/// <summary>The server's response when a device checks in. The response contains either a task or the time to wait before the next check-in.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckInAnswer
 {
-    /// <summary>The task ID, which identifies the device's participation in the round in later requests; null if no task is available.</summary>
+    /// <summary>
+    /// The task ID, or null if no task is available. The device sends the task ID in later requests to identify its participation in the
+    /// round.
+    /// </summary>
     public string? Task { get; init; }
 
     /// <summary>The job.</summary>
@@ -18,7 +21,7 @@ public sealed record CheckInAnswer
     /// <summary>The plan that the device executes.</summary>
     public DevicePlan? Plan { get; init; }
 
-    /// <summary>With secure aggregation, the masking group to which the device's keys are bound.</summary>
+    /// <summary>The group of devices that mask their updates together in secure aggregation. The device's keys are bound to its masking group.</summary>
     public string? Group { get; init; }
 
     /// <summary>The weights from which the device starts.</summary>
@@ -27,7 +30,10 @@ public sealed record CheckInAnswer
     /// <summary>The round's deadline, by the server's clock.</summary>
     public DateTimeOffset? Deadline { get; init; }
 
-    /// <summary>The seconds until the deadline, so that the device does not need an accurate clock.</summary>
+    /// <summary>
+    /// The number of seconds until the round's deadline. The deadline is also given as a duration so that the device does not need an
+    /// accurate clock.
+    /// </summary>
     public double? RemainingSeconds { get; init; }
 
     /// <summary>The seconds to wait before checking in again.</summary>

@@ -2,10 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The response to a check-in: a task, or the time to check in again.</summary>
+/// <summary>The server's response when a device checks in. The response contains either a task or the time to wait before the next check-in.</summary>
 public sealed record CheckInResponse
 {
-    /// <summary>The task ID, which identifies the device's participation in the round in later requests; null if no task is available.</summary>
+    /// <summary>
+    /// The task ID, or null if no task is available. The device sends the task ID in later requests to identify its participation in the
+    /// round.
+    /// </summary>
     public string? Task { get; init; }
 
     /// <summary>The job.</summary>
@@ -17,7 +20,7 @@ public sealed record CheckInResponse
     /// <summary>The plan that the device executes.</summary>
     public DevicePlan? Plan { get; init; }
 
-    /// <summary>With secure aggregation, the masking group to which the device's keys are bound.</summary>
+    /// <summary>The group of devices that mask their updates together in secure aggregation. The device's keys are bound to its masking group.</summary>
     public string? Group { get; init; }
 
     /// <summary>The weights from which the device starts.</summary>
@@ -26,7 +29,10 @@ public sealed record CheckInResponse
     /// <summary>The round's deadline, by the server's clock.</summary>
     public DateTimeOffset? Deadline { get; init; }
 
-    /// <summary>The seconds until the deadline, so that the device does not need an accurate clock.</summary>
+    /// <summary>
+    /// The number of seconds until the round's deadline. The deadline is also given as a duration so that the device does not need an
+    /// accurate clock.
+    /// </summary>
     public double? RemainingSeconds { get; init; }
 
     /// <summary>The seconds to wait before checking in again.</summary>
@@ -35,7 +41,7 @@ public sealed record CheckInResponse
     /// <summary>A human-readable reason why no task is available.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts a <see cref="CheckInAnswer"/>, the earlier name of this type, to a <see cref="CheckInResponse"/>.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator CheckInResponse?(CheckInAnswer? value) =>
         value is null
@@ -54,7 +60,7 @@ public sealed record CheckInResponse
                 Reason = value.Reason,
             };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts a <see cref="CheckInResponse"/> to a <see cref="CheckInAnswer"/>, the earlier name of this type.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator CheckInAnswer?(CheckInResponse? value) =>
         value is null

@@ -9,11 +9,11 @@ public sealed record DeviceEncoding
     [Id(0)]
     public UpdateEncoding Encoding { get; init; }
 
-    /// <summary>The fraction of the values that is sent, above 0 and at most 1.</summary>
+    /// <summary>The fraction of the update's values that the device sends, above 0 and at most 1.</summary>
     [Id(1)]
     public double Share { get; init; } = 1;
 
-    /// <summary>The seed for the indices of <see cref="UpdateEncoding.RandomMask"/>, 0 to 2⁵³ − 1.</summary>
+    /// <summary>The seed that determines which values the <see cref="UpdateEncoding.RandomMask"/> encoding sends, from 0 to 2⁵³ − 1.</summary>
     [Id(2)]
     public long Seed { get; init; }
 }

@@ -13,11 +13,11 @@ public sealed record DevicePlan
     [Id(1)]
     public required DevicePlanModel Model { get; init; }
 
-    /// <summary>The local training settings; null if the device only evaluates the base weights.</summary>
+    /// <summary>The local training settings, or null if the device only evaluates the weights that it receives.</summary>
     [Id(2)]
     public DeviceWork? Work { get; init; }
 
-    /// <summary>The strategy's type, see <see cref="StrategySpec"/>.</summary>
+    /// <summary>The name of the federated strategy, such as <c>fedavg</c>. <see cref="StrategySpec"/> lists the available strategies.</summary>
     [Id(3)]
     public string Strategy { get; init; } = "fedavg";
 
@@ -29,7 +29,7 @@ public sealed record DevicePlan
     [Id(5)]
     public DeviceEncoding Update { get; init; } = new();
 
-    /// <summary>Clipping and noise on the device; null: none.</summary>
+    /// <summary>The clipping and noise that the device applies to its update, or null if the device neither clips nor adds noise.</summary>
     [Id(6)]
     public DevicePrivacy? Privacy { get; init; }
 
@@ -37,11 +37,14 @@ public sealed record DevicePlan
     [Id(7)]
     public SecureSpec? Secure { get; init; }
 
-    /// <summary>Whether the device evaluates the base weights on its local examples before training.</summary>
+    /// <summary>Whether the device evaluates the received weights on its local examples before it trains.</summary>
     [Id(8)]
     public bool Evaluate { get; init; }
 
-    /// <summary>The number of models in the weights. The device trains the one with the lowest loss on its local examples and sends zeros for the others.</summary>
+    /// <summary>
+    /// The number of separate models that the weights file contains. The device trains only the model with the lowest loss on its local
+    /// examples, and sends zeros as the update for every other model.
+    /// </summary>
     [Id(9)]
     public int Clusters { get; init; } = 1;
 }

@@ -1,15 +1,18 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The weights that devices share.</summary>
+/// <summary>A description of the model weights that all devices train together.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DevicePlanModel")]
 public sealed record DevicePlanModel
 {
-    /// <summary>All shared tensors, in file order.</summary>
+    /// <summary>The tensors that all devices train together, in the order in which the weights file stores them.</summary>
     [Id(0)]
     public required IReadOnlyList<DeviceTensor> Tensors { get; init; }
 
-    /// <summary>The network structure, if it consists of plain dense layers, which a device can train without an ML framework.</summary>
+    /// <summary>
+    /// The network's structure, which lets a device train the model without an ML framework. The structure is given only if the network
+    /// consists of plain dense layers.
+    /// </summary>
     [Id(1)]
     public DenseNetwork? Network { get; init; }
 }

@@ -9,7 +9,10 @@ public sealed record DevicePrivacy
     [Id(0)]
     public required double Clip { get; init; }
 
-    /// <summary>The standard deviation of the noise per value, as a multiple of <see cref="Clip"/>; 0 if the server adds the noise.</summary>
+    /// <summary>
+    /// The standard deviation of the noise that the device adds to each value, as a multiple of <see cref="Clip"/>. The value is 0 if the
+    /// server adds the noise instead.
+    /// </summary>
     [Id(1)]
     public double Noise { get; init; }
 }

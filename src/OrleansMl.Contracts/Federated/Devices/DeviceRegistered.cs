@@ -9,6 +9,6 @@ public sealed record DeviceRegistered
     /// <summary>The bearer token for the device's subsequent requests.</summary>
     public required string Token { get; init; }
 
-    /// <summary>When the token expires; registering again renews it.</summary>
+    /// <summary>The time at which the device's token expires. Registering the device again renews the token.</summary>
     public required DateTimeOffset ExpiresAt { get; init; }
 }

@@ -1,15 +1,21 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>A request to register a device or renew its registration. The secret identifies the device.</summary>
+/// <summary>A request to register a device or renew its registration. The server recognizes a device by the <see cref="Secret"/> in the request.</summary>
 public sealed record DeviceRegistration
 {
-    /// <summary>32 random bytes that the device keeps, base64url without padding: 43 characters.</summary>
+    /// <summary>A secret of 32 random bytes that the device stores. The secret is encoded as base64url without padding, which gives 43 characters.</summary>
     public required string Secret { get; init; }
 
-    /// <summary>Labels that describe the device, such as <c>platform</c>: <c>android</c>. The enrolment's labels take precedence.</summary>
+    /// <summary>
+    /// Labels that describe the device, such as <c>platform</c>: <c>android</c>. If the device's enrolment sets a label with the same name,
+    /// the enrolment's value is used.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The platform's attestation of the app, for the operator's <c>IDeviceAttestation</c>.</summary>
+    /// <summary>
+    /// Evidence from the device's platform that the app is genuine. The server passes the attestation to the operator's
+    /// <c>IDeviceAttestation</c> implementation for verification.
+    /// </summary>
     public string? Attestation { get; init; }
 }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.DeviceTensor")]
 public sealed record DeviceTensor
 {
-    /// <summary>The tensor's name in the files.</summary>
+    /// <summary>The tensor's name in the weights file and in update files.</summary>
     [Id(0)]
     public required string Name { get; init; }
 

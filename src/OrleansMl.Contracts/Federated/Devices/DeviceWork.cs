@@ -5,15 +5,15 @@ namespace OrleansMl.Contracts.Federated;
 [Alias("oml.DeviceWork")]
 public sealed record DeviceWork
 {
-    /// <summary>The number of passes over the local examples; null if <see cref="Steps"/> applies.</summary>
+    /// <summary>The number of passes over the local examples, or null if <see cref="Steps"/> sets the amount of training instead.</summary>
     [Id(0)]
     public int? Epochs { get; init; }
 
-    /// <summary>The number of optimizer steps; null if <see cref="Epochs"/> applies.</summary>
+    /// <summary>The number of optimizer steps, or null if <see cref="Epochs"/> sets the amount of training instead.</summary>
     [Id(1)]
     public int? Steps { get; init; }
 
-    /// <summary>The number of examples per step; 0 means full batch.</summary>
+    /// <summary>The number of examples per optimizer step, or 0 to use all local examples in every step.</summary>
     [Id(2)]
     public required int Batch { get; init; }
 
@@ -21,11 +21,11 @@ public sealed record DeviceWork
     [Id(3)]
     public required double LearningRate { get; init; }
 
-    /// <summary>FedProx's μ; 0: none.</summary>
+    /// <summary>The weight μ of FedProx's proximal term, or 0 to disable the term.</summary>
     [Id(4)]
     public double Proximal { get; init; }
 
-    /// <summary>The cap on the example count by which an update is weighted.</summary>
+    /// <summary>The maximum number of examples that count towards an update's weight in the aggregation.</summary>
     [Id(5)]
     public required int MaxExamples { get; init; }
 

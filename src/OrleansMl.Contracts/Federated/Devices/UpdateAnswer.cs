@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Federated;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UpdateAnswer
 {
-    /// <summary>The round in which the update is counted; 0 if it is not counted.</summary>
+    /// <summary>The round in which the update is counted, or 0 if the update does not count towards any round.</summary>
     [Id(0)]
     public int Round { get; init; }
 
@@ -16,10 +16,13 @@ public sealed record UpdateAnswer
     [Id(1)]
     public string? Refusal { get; init; }
 
-    /// <summary>A human-readable description of what was expected and what was received.</summary>
+    /// <summary>A human-readable explanation of why the update was rejected, which states what the server expected and what it received.</summary>
     [Id(2)]
     public string? Error { get; init; }
 
-    /// <summary>Whether the update was accepted. The job's <see cref="UpdateDurability"/> determines when it is durable.</summary>
+    /// <summary>
+    /// Whether the update was accepted. The job's <see cref="UpdateDurability"/> setting determines when an accepted update is written to
+    /// the database.
+    /// </summary>
     public bool Accepted => Refusal is null;
 }

@@ -9,31 +9,31 @@ public static class UpdateRefusals
     /// <summary>The round has already ended.</summary>
     public const string RoundClosed = "round_closed";
 
-    /// <summary>The update is based on an outdated plan or outdated weights.</summary>
+    /// <summary>The device computed the update from outdated training instructions or outdated weights.</summary>
     public const string PlanOutdated = "plan_outdated";
 
-    /// <summary>The content does not match the declared hash.</summary>
+    /// <summary>The update's content does not match the hash that the device declared.</summary>
     public const string Checksum = "checksum";
 
-    /// <summary>The file is not in the format that the plan specifies.</summary>
+    /// <summary>The update file is not in the format that the device's training plan specifies.</summary>
     public const string Format = "format";
 
-    /// <summary>A tensor is missing, unexpected or has the wrong shape.</summary>
+    /// <summary>The update lacks a tensor, has an unexpected tensor, or has a tensor of the wrong shape.</summary>
     public const string Shape = "shape";
 
-    /// <summary>A value is infinite or NaN.</summary>
+    /// <summary>A value in the update is infinite or NaN.</summary>
     public const string NotFinite = "not_finite";
 
-    /// <summary>A value is too large to be summed.</summary>
+    /// <summary>A value in the update is too large to be summed with the other updates.</summary>
     public const string OutOfRange = "out_of_range";
 
-    /// <summary>The update's norm exceeds the job's limit or is an outlier compared with the previous round.</summary>
+    /// <summary>The update's norm exceeds the job's limit, or is an outlier compared with the previous round's updates.</summary>
     public const string Norm = "norm";
 
-    /// <summary>The update's direction deviates too far from the previous round's result.</summary>
+    /// <summary>The update's direction deviates too far from the direction in which the previous round changed the weights.</summary>
     public const string Cosine = "cosine";
 
-    /// <summary>The update increases the model's loss on the central dataset.</summary>
+    /// <summary>The update increases the model's loss on the server's evaluation dataset.</summary>
     public const string Loss = "loss";
 
     /// <summary>Another update for this task has already been accepted.</summary>

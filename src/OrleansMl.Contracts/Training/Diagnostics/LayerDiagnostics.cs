@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Training.Diagnostics;
 
-/// <summary>Measurements of one layer of a network. A value is null if the layer has no such measurement.</summary>
+/// <summary>Measurements of one layer of a network. A measurement that does not apply to the layer is null.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LayerDiagnostics")]
 public sealed record LayerDiagnostics
 {
-    /// <summary>The layer's name, as in the weights file: <c>combiner.0</c>.</summary>
+    /// <summary>The layer's name in the weights file, such as <c>combiner.0</c>.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record LayerDiagnostics
     [Id(2)]
     public double? GradientNorm { get; init; }
 
-    /// <summary>The median of ‖update‖ / ‖weights‖ over the sampled steps.</summary>
+    /// <summary>The size of the layer's weight updates relative to its weights (‖update‖ / ‖weights‖), as the median over the sampled steps.</summary>
     [Id(3)]
     public double? UpdateRatio { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record LayerDiagnostics
     [Id(4)]
     public double? DeadFraction { get; init; }
 
-    /// <summary>The fraction of the activations that were within 1% of a limit, 0 to 1.</summary>
+    /// <summary>The fraction of the layer's activations that were within 1% of the activation function's upper or lower limit, from 0 to 1.</summary>
     [Id(5)]
     public double? SaturatedFraction { get; init; }
 }

@@ -5,19 +5,28 @@ namespace OrleansMl.Contracts.Training.Diagnostics;
 [Alias("oml.TrainingDiagnostics")]
 public sealed record TrainingDiagnostics
 {
-    /// <summary>The problems that were found, ordered so that a cause comes before its symptoms. The list can change until the run ends.</summary>
+    /// <summary>
+    /// The problems that the diagnostics found, ordered so that a cause comes before its symptoms. The list of problems can change until
+    /// the run ends.
+    /// </summary>
     [Id(0)]
     public required IReadOnlyList<TrainingFinding> Findings { get; init; }
 
-    /// <summary>The measurements per layer; empty until the run ends, and for models that are not trained by gradient descent.</summary>
+    /// <summary>
+    /// The measurements of each network layer. The list of layers is empty until the run ends, and stays empty for models that are not
+    /// trained by gradient descent.
+    /// </summary>
     [Id(1)]
     public required IReadOnlyList<LayerDiagnostics> Layers { get; init; }
 
-    /// <summary>A description of the sanity check's result; null if no check was requested. A failed check is reported as the run's error instead.</summary>
+    /// <summary>
+    /// The result of the sanity check that fits a few rows before training, or null if no check was requested. If the sanity check fails,
+    /// the failure is reported as the run's error, not in this property.
+    /// </summary>
     [Id(2)]
     public string? Sanity { get; init; }
 
-    /// <summary>The file with the histograms and the graph that a TensorBoard export contains; null until the run ends.</summary>
+    /// <summary>The file that holds the histograms and the model graph for a TensorBoard export. The file is null until the run ends.</summary>
     [Id(3)]
     public Artifacts.ArtifactId? History { get; init; }
 }

@@ -9,7 +9,7 @@ public sealed record TrainingFinding
     [Id(0)]
     public required string Code { get; init; }
 
-    /// <summary>The fault, in one sentence.</summary>
+    /// <summary>A one-sentence description of the fault.</summary>
     [Id(1)]
     public required string Message { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record TrainingFinding
     [Id(2)]
     public required string Figure { get; init; }
 
-    /// <summary>What to change.</summary>
+    /// <summary>Advice on what to change to fix the fault.</summary>
     [Id(3)]
     public required string Advice { get; init; }
 
