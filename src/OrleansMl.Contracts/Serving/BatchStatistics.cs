@@ -1,15 +1,17 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>Statistics for one batch size. The counts are of model executions, not requests.</summary>
+/// <summary>
+/// The execution statistics of a model version for one batch size. Each count is a number of model executions, not of requests.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchStatistics")]
 public sealed record BatchStatistics
 {
-    /// <summary>The number of rows per execution; 1 for a version without a batch dimension.</summary>
+    /// <summary>The number of rows per model execution, or 1 for a model version without a batch dimension.</summary>
     [Id(0)]
     public required int BatchSize { get; init; }
 
-    /// <summary>The time spent combining the inputs of requests.</summary>
+    /// <summary>The time spent combining the inputs of several requests into one batch.</summary>
     [Id(1)]
     public DurationStatistics ComputeInput { get; init; }
 
@@ -17,7 +19,7 @@ public sealed record BatchStatistics
     [Id(2)]
     public DurationStatistics ComputeInfer { get; init; }
 
-    /// <summary>The time spent distributing the output rows to requests.</summary>
+    /// <summary>The time spent splitting a batch's output rows among the requests in the batch.</summary>
     [Id(3)]
     public DurationStatistics ComputeOutput { get; init; }
 }

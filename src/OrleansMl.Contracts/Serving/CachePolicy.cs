@@ -3,8 +3,9 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// Which responses of a model are cached in memory and reused for identical requests (same version, inputs and requested outputs).
-/// Without this section, nothing is cached. Use it only for models whose predictions depend solely on their inputs.
+/// The settings for caching a model's responses in memory and reusing them for identical requests (same version, inputs and requested
+/// outputs). If the serving policy has no <c>cache</c> section, no response is cached. Enable caching only for models whose
+/// predictions depend solely on their inputs.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.CachePolicy")]
@@ -16,7 +17,10 @@ public sealed record CachePolicy
     [Range(1, 604_800)]
     public int MaxAgeSeconds { get; init; } = 300;
 
-    /// <summary>The maximum size of a cached response, 1 byte to 64 MiB. One large response displaces many small ones.</summary>
+    /// <summary>
+    /// The maximum size of a cached response, 1 byte to 64 MiB. The size is limited because one large response would evict many small
+    /// responses from the cache.
+    /// </summary>
     /// <value>The default is 1 MiB.</value>
     [Id(1)]
     [Range(1, 64 << 20)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>The count and total duration of an operation.</summary>
+/// <summary>The number of times that an operation ran, and the total time that it took.</summary>
 /// <param name="Count">The number of occurrences.</param>
 /// <param name="Nanoseconds">The total duration in nanoseconds.</param>
 [GenerateSerializer, Immutable]

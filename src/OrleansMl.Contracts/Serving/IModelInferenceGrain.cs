@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// Serves predictions for a model, keyed by name, like HTTP and gRPC: the traffic policy selects the version, and requests are
-/// monitored. Runs on the silo that receives the call.
+/// Serves a model's predictions to Orleans clients. The grain's key is the model's name. As with HTTP and gRPC requests, the model's
+/// traffic policy selects the version, and requests are monitored. The grain runs on the silo that receives the call.
 /// </summary>
 [Alias("oml.IModelInferenceGrain")]
 [ClientAccess(Permission.None)]
@@ -12,11 +12,20 @@ namespace OrleansMl.Contracts.Serving;
 public interface IModelInferenceGrain : IGrainWithStringKey
 {
     /// <summary>Runs the model.</summary>
-    /// <param name="reference">A version number, an alias or <c>latest</c>. If empty, the traffic policy decides, then the alias <c>champion</c>, then the latest version.</param>
-    /// <param name="key">The routing key that keeps a caller on one version of a traffic split, at most 200 characters; null for none.</param>
+    /// <param name="reference">
+    /// The model version to run: a version number, an alias or <c>latest</c>. If the reference is empty, the model's traffic policy
+    /// selects the version. With an empty reference and no traffic policy, the <c>champion</c> version is used, or the latest version
+    /// if there is no champion.
+    /// </param>
+    /// <param name="key">
+    /// An optional routing key of at most 200 characters, or null. A traffic split routes requests with the same key to the same
+    /// version.
+    /// </param>
     /// <param name="request">The tensors.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="InvalidInputException">A tensor's name, type, rank, shape or values are invalid, or the key is too long.</exception>
+    /// <exception cref="InvalidInputException">
+    /// A tensor's name, type, rank, shape or values are invalid, or the routing key is too long.
+    /// </exception>
     /// <exception cref="NotFoundException">No such model or version.</exception>
     /// <exception cref="OverloadedException">Too many requests are queued for the version.</exception>
     /// <exception cref="UnavailableException">The version is currently unavailable.</exception>
@@ -29,7 +38,7 @@ public interface IModelInferenceGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns the inputs and outputs of the version that would serve the request.</summary>
+    /// <summary>Returns the inputs and outputs of the model version that would serve a request with the given reference.</summary>
     /// <exception cref="NotFoundException">No such model or version.</exception>
     [Alias("Describe")]
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]

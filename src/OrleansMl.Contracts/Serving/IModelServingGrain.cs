@@ -13,10 +13,15 @@ public interface IModelServingGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<ServingPolicySnapshot> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Replaces the policy; durable on return. Each serving silo applies the new policy at its next periodic refresh.</summary>
-    /// <exception cref="InvalidInputException">The policy is invalid; the message names the section and key.</exception>
+    /// <summary>
+    /// Replaces the model's serving policy and stores it durably before returning. Each serving silo applies the new policy at its
+    /// next periodic refresh.
+    /// </summary>
+    /// <exception cref="InvalidInputException">
+    /// The policy is invalid. The error message names the section and key of the invalid setting.
+    /// </exception>
     /// <exception cref="NotFoundException">No such model.</exception>
-    /// <exception cref="ConflictException">The policy does not have the expected revision.</exception>
+    /// <exception cref="ConflictException">The current policy's revision differs from the revision that the caller expected.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.serving.set")]
     [Alias("Set")]
     Task<ServingPolicySnapshot> SetAsync(

@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>Serves one model version, keyed by its ID (<c>churn@7</c>), on the caller's silo if that silo has the <c>serve</c> role.</summary>
+/// <summary>
+/// Serves predictions from one model version. The grain's key is the version's ID, such as <c>churn@7</c>. The grain runs on the
+/// caller's silo if that silo has the <c>serve</c> role.
+/// </summary>
 [Alias("oml.IPredictorGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]

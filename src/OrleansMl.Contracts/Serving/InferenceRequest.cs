@@ -11,11 +11,11 @@ public sealed record InferenceRequest
     [Id(0)]
     public string? Id { get; init; }
 
-    /// <summary>All the model's inputs.</summary>
+    /// <summary>The input tensors, which must cover all of the model's inputs.</summary>
     [Id(1)]
     public required IReadOnlyList<InferenceTensor> Inputs { get; init; }
 
-    /// <summary>The requested outputs; empty means all.</summary>
+    /// <summary>The names of the outputs to return. An empty list requests all outputs.</summary>
     [Id(2)]
     public IReadOnlyList<string> Outputs { get; init; } = [];
 
@@ -24,8 +24,9 @@ public sealed record InferenceRequest
     public InferenceParameters Parameters { get; init; } = InferenceParameters.None;
 
     /// <summary>
-    /// The owner of the inputs' memory; null if it is garbage-collected. The caller releases the memory when it receives the response or
-    /// cancels. Code that reads the inputs after that point must hold its own reference. This property is not serialized.
+    /// The pooled memory that holds the input tensors, or null if the tensors use ordinary garbage-collected memory. The caller
+    /// releases the pooled memory when the response arrives or the request is cancelled. Code that reads the inputs after the
+    /// caller's release must first take its own reference with <see cref="TensorMemory.Hold"/>. This property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

@@ -27,22 +27,26 @@ public sealed record InferenceResponse
     [Id(4)]
     public bool IsCached { get; init; }
 
-    /// <summary>The feature store snapshot from which features were read; null if the model uses none or the caller sent them all.</summary>
+    /// <summary>
+    /// The feature store snapshot from which features were read. The snapshot is null if the model uses no stored features or the
+    /// caller sent all feature values.
+    /// </summary>
     [Id(5)]
     public long? FeatureSnapshot { get; init; }
 
-    /// <summary>A summary of the feature lookup for the rows; null if no feature was looked up.</summary>
+    /// <summary>A summary of the feature store lookups for the request's rows, or null if no feature was looked up.</summary>
     [Id(6)]
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
-    /// The owner of the outputs' memory; null if the memory is garbage-collected. Code that reads the outputs after the caller has released
-    /// them must hold its own reference. This property is not serialized.
+    /// The pooled memory that holds the output tensors, or null if the tensors use ordinary garbage-collected memory. Code that reads
+    /// the outputs after the caller has released them must first take its own reference with <see cref="TensorMemory.Hold"/>. This
+    /// property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]
     public TensorMemory? Memory { get; init; }
 
-    /// <summary>Releases the outputs' memory. The caller may call this once, when it no longer reads the outputs.</summary>
+    /// <summary>Releases the outputs' memory. The caller may call this method once, after it has finished reading the outputs.</summary>
     public void Release() => Memory?.Release();
 }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>The state of a model version on a silo that is loading it, has loaded it or failed to load it.</summary>
+/// <summary>The state of a model version on one silo, where the version is loading, is loaded or has failed to load.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelResidence")]
 public sealed record ModelResidence
@@ -19,19 +19,19 @@ public sealed record ModelResidence
     [Id(2)]
     public required ModelResidenceState State { get; init; }
 
-    /// <summary>The reason why the version is not ready; empty if it is.</summary>
+    /// <summary>The reason why the version is not ready to serve, or an empty string if the version is ready.</summary>
     [Id(3)]
     public string Reason { get; init; } = "";
 
-    /// <summary>The memory charged to the silo's budget, in bytes.</summary>
+    /// <summary>The number of bytes that the version counts against the silo's memory budget.</summary>
     [Id(4)]
     public long MemoryBytes { get; init; }
 
-    /// <summary>The maximum number of rows per batch; 1 if the version is never batched.</summary>
+    /// <summary>The maximum number of rows per batch, or 1 if the version is never batched.</summary>
     [Id(5)]
     public int MaxBatchSize { get; init; } = 1;
 
-    /// <summary>The reason why batching is off for this version. Empty if batching is on.</summary>
+    /// <summary>The reason why batching is off for this version, or an empty string if batching is on.</summary>
     [Id(6)]
     public string Unbatched { get; init; } = "";
 
@@ -39,7 +39,7 @@ public sealed record ModelResidence
     [Id(7)]
     public int Waiting { get; init; }
 
-    /// <summary>When the version was last called; null if it has not been called since loading.</summary>
+    /// <summary>When the version was last called, or null if it has not been called since loading.</summary>
     [Id(8)]
     public DateTimeOffset? UsedAt { get; init; }
 }

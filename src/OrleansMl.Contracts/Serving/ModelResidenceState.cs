@@ -3,12 +3,15 @@ namespace OrleansMl.Contracts.Serving;
 /// <summary>The load state of a model version on a silo.</summary>
 public enum ModelResidenceState
 {
-    /// <summary>Loaded and serving requests.</summary>
+    /// <summary>The version is loaded and serving requests.</summary>
     Ready,
 
-    /// <summary>Being loaded.</summary>
+    /// <summary>The version is being loaded.</summary>
     Loading,
 
-    /// <summary>The last load failed; the reason gives the cause and the time of the next attempt.</summary>
+    /// <summary>
+    /// The last attempt to load the version failed. <see cref="ModelResidence.Reason"/> gives the cause of the failure and the time
+    /// of the next attempt.
+    /// </summary>
     Failed,
 }

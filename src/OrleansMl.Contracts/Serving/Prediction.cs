@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A model's prediction for one example, interpreted according to its signature.</summary>
+/// <summary>A model's prediction for one example, interpreted according to the model's signature.</summary>
 public sealed record Prediction
 {
-    /// <summary>For classifiers, the predicted class: the most likely one, unless the model has a decision threshold.</summary>
+    /// <summary>The class that a classifier predicts, which is the most probable class unless the model has a decision threshold.</summary>
     public string? Label { get; init; }
 
     /// <summary>For classifiers, the probability of the predicted class, 0 to 1.</summary>
@@ -14,10 +14,10 @@ public sealed record Prediction
     /// <summary>For classifiers, the probability of each class, by label.</summary>
     public IReadOnlyDictionary<string, double>? Probabilities { get; init; }
 
-    /// <summary>For regressors with a single output value, that value.</summary>
+    /// <summary>The predicted value, for a regression model that outputs a single number.</summary>
     public double? Value { get; init; }
 
-    /// <summary>Each output's values for this example.</summary>
+    /// <summary>The values of each model output for this example, by output name.</summary>
     public required IReadOnlyDictionary<string, JsonElement> Outputs { get; init; }
 
     /// <summary>Notes on this prediction, one sentence each, such as a category not seen in training.</summary>

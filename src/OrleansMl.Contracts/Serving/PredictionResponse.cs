@@ -10,15 +10,18 @@ public sealed record PredictionResponse
     public required int Version { get; init; }
 
     /// <summary>
-    /// The ID for reporting these predictions' outcomes, as in the header <c>X-Prediction-Id</c>; null if no traffic policy routed the
-    /// request.
+    /// The ID to use when reporting the outcomes of these predictions, also returned in the <c>X-Prediction-Id</c> header. The
+    /// prediction ID is null if no traffic policy routed the request.
     /// </summary>
     public string? PredictionId { get; init; }
 
-    /// <summary>The feature store snapshot from which features were read; null if the model uses none or the caller sent them all.</summary>
+    /// <summary>
+    /// The feature store snapshot from which features were read. The snapshot is null if the model uses no stored features or the
+    /// caller sent all feature values.
+    /// </summary>
     public long? FeatureSnapshot { get; init; }
 
-    /// <summary>A summary of the feature lookup for the examples; null if no feature was looked up.</summary>
+    /// <summary>A summary of the feature store lookups for the request's examples, or null if no feature was looked up.</summary>
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>One prediction per example, in order.</summary>

@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>The requests to a model version in the last five minutes, on one silo or on all silos.</summary>
+/// <summary>Statistics on the requests to a model version in the last five minutes, on one silo or on all silos.</summary>
 /// <param name="Answered">The count and duration of successful requests.</param>
 /// <param name="Failed">The number of failed requests.</param>
-/// <param name="SlowestNanoseconds">The highest 99th-percentile latency of any silo; 0 if no request succeeded.</param>
+/// <param name="SlowestNanoseconds">The highest 99th-percentile latency of any silo, or 0 if no request succeeded.</param>
 [GenerateSerializer, Immutable]
 [Alias("oml.RecentCalls")]
 public readonly record struct RecentCalls(

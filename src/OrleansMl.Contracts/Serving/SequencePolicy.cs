@@ -3,26 +3,31 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// How requests with a <c>sequence_id</c> are served: one at a time, by the version that served the sequence's first request, and
-/// with the state left by the previous request. Without this section, sequence parameters are ignored.
+/// The settings for serving stateful sequences of requests, which are identified by a <c>sequence_id</c>. The requests of a sequence
+/// run one at a time, and each request receives the state left by the previous request. The model version that served a sequence's
+/// first request serves the whole sequence. If the serving policy has no <c>sequences</c> section, the sequence parameters of
+/// requests are ignored.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequencePolicy")]
 public sealed record SequencePolicy
 {
-    /// <summary>The model outputs that feed inputs of the next request, 1 to 64.</summary>
+    /// <summary>
+    /// The state tensors of a sequence, 1 to 64. Each state tensor is a model output that is passed as an input to the sequence's
+    /// next request.
+    /// </summary>
     [Id(0)]
     public IReadOnlyList<SequenceStateSpec> States { get; init; } = [];
 
     /// <summary>
-    /// Whether a request for an inactive sequence starts it without <c>sequence_start</c>. If true, a request for an expired sequence
-    /// restarts it from the initial state, without an error.
+    /// Whether a request can start a sequence without setting <c>sequence_start</c>. With implicit start enabled, a request for an
+    /// expired sequence restarts the sequence from the initial state, without an error.
     /// </summary>
-    /// <value>The default is false: such a request is rejected.</value>
+    /// <value>The default is false, so a request for an inactive sequence is rejected unless it sets <c>sequence_start</c>.</value>
     [Id(1)]
     public bool ImplicitStart { get; init; }
 
-    /// <summary>Whether the response includes the state outputs.</summary>
+    /// <summary>Whether the response includes the model outputs that carry the sequence's state.</summary>
     /// <value>The default is false.</value>
     [Id(2)]
     public bool ReturnState { get; init; }
@@ -33,15 +38,18 @@ public sealed record SequencePolicy
     [Range(1, 604_800)]
     public int IdleSeconds { get; init; } = 300;
 
-    /// <summary>The maximum number of active sequences of the model in the cluster, 1 to 1,000,000; further sequences are rejected (429).</summary>
+    /// <summary>
+    /// The maximum number of active sequences of the model in the cluster, 1 to 1,000,000. At the limit, a request that would start
+    /// another sequence is rejected (429).
+    /// </summary>
     /// <value>The default is 10,000.</value>
     [Id(4)]
     [Range(1, 1_000_000)]
     public int MaxSequences { get; init; } = 10_000;
 
     /// <summary>
-    /// The maximum size of a sequence's state, 1 byte to 1 MiB. The state is written to the database on every request. A request that
-    /// exceeds the limit is rejected and has no effect.
+    /// The maximum size of a sequence's state, 1 byte to 1 MiB. A sequence's state is written to the database on every request. A
+    /// request whose new state would exceed the size limit is rejected and has no effect.
     /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(5)]
@@ -49,8 +57,9 @@ public sealed record SequencePolicy
     public int MaxStateBytes { get; init; } = 64 << 10;
 
     /// <summary>
-    /// The number of responses stored with the state for requests with a request ID or <c>sequence_step</c>, 1 to 64. A repeated request
-    /// gets its stored response and is not applied twice.
+    /// The number of recent responses that each sequence stores so that requests can be retried, 1 to 64. A response is stored only
+    /// if its request has a request ID or a <c>sequence_step</c>. A repeated request gets its stored response and is not applied
+    /// twice.
     /// </summary>
     /// <value>The default is 8.</value>
     [Id(6)]
@@ -58,8 +67,9 @@ public sealed record SequencePolicy
     public int KeptAnswers { get; init; } = 8;
 
     /// <summary>
-    /// The maximum total size of the stored responses, 1 byte to 1 MiB; the oldest are evicted first. A request with an ID whose response
-    /// alone exceeds the limit is rejected and has no effect.
+    /// The maximum total size of the responses that a sequence stores for retries, 1 byte to 1 MiB. The oldest stored responses are
+    /// evicted first. If a request has an ID and its response alone exceeds the size limit, the request is rejected and has no
+    /// effect.
     /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(7)]

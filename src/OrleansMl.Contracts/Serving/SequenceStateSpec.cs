@@ -1,23 +1,29 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A state tensor: an output of one request that is an input of the next.</summary>
+/// <summary>A state tensor of a sequence: a model output of one request that becomes a model input of the next request.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequenceStateSpec")]
 public sealed record SequenceStateSpec
 {
-    /// <summary>The model input that receives the state; callers do not send it.</summary>
+    /// <summary>The model input that receives the sequence's state. Callers do not send the state input.</summary>
     [Id(0)]
     public required string Input { get; init; }
 
-    /// <summary>The model output that produces the state, with the same datatype.</summary>
+    /// <summary>The model output that produces the sequence's state, which must have the same datatype as the state input.</summary>
     [Id(1)]
     public required string Output { get; init; }
 
-    /// <summary>The initial shape: at most 16 dimensions, each at least 1. Null means the input's shape, with 1 for each variable dimension.</summary>
+    /// <summary>
+    /// The shape of the initial state, with at most 16 dimensions, each of size 1 or more. Null selects the shape of the model input,
+    /// with size 1 for each variable dimension.
+    /// </summary>
     [Id(2)]
     public IReadOnlyList<long>? Shape { get; init; }
 
-    /// <summary>The initial values in row-major order: one per element, or a single value for all elements. Null means zeros or empty strings. Not allowed for BYTES.</summary>
+    /// <summary>
+    /// The values of the initial state in row-major order: one per element, or a single value for all elements. Null initializes the
+    /// state with zeros or empty strings. Initial values are not allowed for a state of datatype BYTES.
+    /// </summary>
     [Id(3)]
     public IReadOnlyList<double>? Initial { get; init; }
 }

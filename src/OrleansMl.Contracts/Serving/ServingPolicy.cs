@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Serving.Traffic;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// The serving settings for all versions of a model. Each section controls one aspect; an omitted section uses its defaults. The
-/// policy is always replaced as a whole, never modified in place.
+/// The serving settings for all versions of a model. Each section of the policy controls one feature, such as batching or caching,
+/// and an omitted section uses its defaults. The policy is always replaced as a whole, never modified in place.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingPolicy")]
@@ -18,23 +18,23 @@ public sealed record ServingPolicy
     [Id(0)]
     public BatchingPolicy? Batching { get; init; }
 
-    /// <summary>Which versions serve requests.</summary>
+    /// <summary>The settings that decide which model versions serve requests.</summary>
     [Id(1)]
     public TrafficPolicy? Traffic { get; init; }
 
-    /// <summary>Which responses are cached; null disables caching.</summary>
+    /// <summary>The settings for caching responses, or null to disable caching.</summary>
     [Id(2)]
     public CachePolicy? Cache { get; init; }
 
-    /// <summary>How the requests of a sequence share state; null disables sequences.</summary>
+    /// <summary>The settings for passing state between the requests of a sequence, or null to disable sequences.</summary>
     [Id(3)]
     public SequencePolicy? Sequences { get; init; }
 
-    /// <summary>How live requests are monitored; null disables monitoring.</summary>
+    /// <summary>The settings for monitoring live requests, or null to disable monitoring.</summary>
     [Id(4)]
     public WatchPolicy? Watch { get; init; }
 
-    /// <summary>The usage limits across all callers of the model; null means unlimited.</summary>
+    /// <summary>The usage limits across all callers of the model, or null for no limits.</summary>
     [Id(5)]
     public LimitPolicy? Limits { get; init; }
 }

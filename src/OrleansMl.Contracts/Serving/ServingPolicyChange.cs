@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving;
 [Alias("oml.ServingPolicyChange")]
 public sealed record ServingPolicyChange
 {
-    /// <summary>An idempotency key chosen by the caller; repeating it returns the original response.</summary>
+    /// <summary>An idempotency key chosen by the caller. Repeating a request with the same key returns the original response.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 
@@ -13,7 +13,7 @@ public sealed record ServingPolicyChange
     [Id(1)]
     public required ServingPolicy Policy { get; init; }
 
-    /// <summary>If given, the policy is replaced only if this is its current revision.</summary>
+    /// <summary>The revision that the current policy must have in order to be replaced, or null to skip the check.</summary>
     [Id(2)]
     public long? Expected { get; init; }
 

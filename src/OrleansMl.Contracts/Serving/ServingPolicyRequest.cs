@@ -6,12 +6,14 @@ public sealed record ServingPolicyRequest
     /// <summary>The whole new policy.</summary>
     public required ServingPolicy Policy { get; init; }
 
-    /// <summary>If given, the policy is replaced only if this is its current revision.</summary>
+    /// <summary>The revision that the current policy must have in order to be replaced, or null to skip the check.</summary>
     public long? Expected { get; init; }
 
-    /// <summary>An idempotency key chosen by the caller; repeating it returns the original response.</summary>
+    /// <summary>An idempotency key chosen by the caller. Repeating a request with the same key returns the original response.</summary>
     public string? CommandId { get; init; }
 
-    /// <summary>Whether to apply the policy even if a serving silo could not load a version to which it routes.</summary>
+    /// <summary>
+    /// Whether to apply the policy even if a serving silo cannot load one of the model versions that the policy routes requests to.
+    /// </summary>
     public bool Force { get; init; }
 }

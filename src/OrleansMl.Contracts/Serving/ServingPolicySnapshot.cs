@@ -9,7 +9,7 @@ public sealed record ServingPolicySnapshot
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The revision number, incremented on each change; 0 if the policy was never set.</summary>
+    /// <summary>The revision number, incremented on each change, or 0 if the policy was never set.</summary>
     [Id(1)]
     public required long Revision { get; init; }
 
@@ -17,7 +17,7 @@ public sealed record ServingPolicySnapshot
     [Id(2)]
     public required ServingPolicy Policy { get; init; }
 
-    /// <summary>When the policy was last changed; null if it never was.</summary>
+    /// <summary>When the policy was last changed, or null if the policy was never set.</summary>
     [Id(3)]
     public DateTimeOffset? ChangedAt { get; init; }
 

@@ -3,9 +3,10 @@ using System.Buffers;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// Pooled tensor memory, which returns to its pool once all holders have released it. Never releasing it is safe, because the garbage
-/// collector reclaims it. Reading it after releasing it is unsafe, because it may then hold other tensors. Only one thread at a time
-/// may rent; any thread may hold and release.
+/// Pooled memory for tensors, which returns to its pool once every holder of a reference has released it. Failing to release the
+/// memory is safe, because the garbage collector then reclaims it. Reading the memory after releasing it is unsafe, because the pool
+/// may have reused it for other tensors. Only one thread at a time may call <see cref="Rent"/>, but any thread may call
+/// <see cref="Hold"/> and <see cref="Release"/>.
 /// </summary>
 public sealed class TensorMemory
 {
@@ -13,7 +14,10 @@ public sealed class TensorMemory
     private List<byte[]>? _more;
     private int _holders = 1;
 
-    /// <summary>Rents an uncleared buffer of at least the given size. The start of the array is aligned to 8 bytes.</summary>
+    /// <summary>
+    /// Rents a buffer of at least the given size, without clearing its previous contents. The start of the array is aligned to 8
+    /// bytes.
+    /// </summary>
     public byte[] Rent(int bytes)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(bytes);
@@ -24,7 +28,10 @@ public sealed class TensorMemory
         return buffer;
     }
 
-    /// <summary>Replaces a buffer rented here with a larger one that starts with the same content. The old buffer must no longer be read.</summary>
+    /// <summary>
+    /// Replaces a buffer rented from this instance with a larger buffer that starts with the same content. Do not read the old buffer
+    /// after calling <c>Grow</c>.
+    /// </summary>
     public byte[] Grow(byte[] buffer, int used, int bytes)
     {
         ArgumentNullException.ThrowIfNull(buffer);
@@ -46,8 +53,11 @@ public sealed class TensorMemory
         return larger;
     }
 
-    /// <summary>Adds holders, each of which must release the memory once. Only a current holder may call this.</summary>
-    /// <exception cref="ObjectDisposedException">All holders have already released the memory.</exception>
+    /// <summary>
+    /// Adds references to the memory, each of which must be released once. Only code that already holds a reference may call this
+    /// method.
+    /// </summary>
+    /// <exception cref="ObjectDisposedException">All references to the memory have already been released.</exception>
     public void Hold(int holders = 1)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(holders);
@@ -62,7 +72,7 @@ public sealed class TensorMemory
         }
     }
 
-    /// <summary>Releases one holder's reference. The last release returns the memory to the pool.</summary>
+    /// <summary>Releases one reference to the memory. Releasing the last reference returns the memory to the pool.</summary>
     public void Release()
     {
         var left = Interlocked.Decrement(ref _holders);

@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>The statistics of a model version since the silos started, as in the protocol's statistics extension, for one silo or summed over all.</summary>
+/// <summary>
+/// The inference statistics of a model version since the silos started, for one silo or summed over all silos. The fields follow the
+/// statistics extension of the Open Inference Protocol.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionStatistics")]
 public sealed record VersionStatistics
@@ -11,7 +14,7 @@ public sealed record VersionStatistics
     [Id(0)]
     public required ModelVersionId Version { get; init; }
 
-    /// <summary>When the last request was served, in Unix milliseconds; 0 if none was.</summary>
+    /// <summary>When the last request was served, in Unix milliseconds, or 0 if no request has been served.</summary>
     [Id(1)]
     public long LastInferenceMilliseconds { get; init; }
 
@@ -19,31 +22,31 @@ public sealed record VersionStatistics
     [Id(2)]
     public long InferenceCount { get; init; }
 
-    /// <summary>The number of model executions; lower than the number of requests when they are batched.</summary>
+    /// <summary>The number of model executions, which is lower than the number of requests when requests are batched.</summary>
     [Id(3)]
     public long ExecutionCount { get; init; }
 
-    /// <summary>Successful requests, timed from their arrival.</summary>
+    /// <summary>The count and total duration of successful requests, timed from their arrival.</summary>
     [Id(4)]
     public DurationStatistics Success { get; init; }
 
-    /// <summary>Failed requests: rejected, timed out, cancelled or failed in the model.</summary>
+    /// <summary>The count and total duration of requests that were rejected, timed out, were cancelled or failed in the model.</summary>
     [Id(5)]
     public DurationStatistics Fail { get; init; }
 
-    /// <summary>The queue time, counted per request.</summary>
+    /// <summary>The time that requests spent in the queue, counted once per request.</summary>
     [Id(6)]
     public DurationStatistics Queue { get; init; }
 
-    /// <summary>The time spent combining inputs, counted for each request in the batch.</summary>
+    /// <summary>The time spent combining inputs into a batch, counted once for each request in the batch.</summary>
     [Id(7)]
     public DurationStatistics ComputeInput { get; init; }
 
-    /// <summary>The time spent executing the model, counted for each request in the batch.</summary>
+    /// <summary>The time spent executing the model, counted once for each request in the batch.</summary>
     [Id(8)]
     public DurationStatistics ComputeInfer { get; init; }
 
-    /// <summary>The time spent distributing output rows, counted for each request in the batch.</summary>
+    /// <summary>The time spent splitting a batch's output rows among its requests, counted once for each request in the batch.</summary>
     [Id(9)]
     public DurationStatistics ComputeOutput { get; init; }
 
@@ -51,7 +54,7 @@ public sealed record VersionStatistics
     [Id(10)]
     public DurationStatistics CacheHit { get; init; }
 
-    /// <summary>Cache misses, including the subsequent insertion into the cache.</summary>
+    /// <summary>The count and total duration of cache misses, including the time to insert the response into the cache.</summary>
     [Id(11)]
     public DurationStatistics CacheMiss { get; init; }
 
@@ -59,7 +62,9 @@ public sealed record VersionStatistics
     [Id(12)]
     public IReadOnlyList<BatchStatistics> Batches { get; init; } = [];
 
-    /// <summary>The memory currently charged to the budgets of the silos that have the version loaded, in bytes.</summary>
+    /// <summary>
+    /// The number of bytes that the version currently counts against the memory budgets of the silos that have it loaded.
+    /// </summary>
     [Id(13)]
     public long MemoryBytes { get; init; }
 

@@ -6,8 +6,8 @@ using OrleansMl.Contracts.Serving.Watching;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// How a model's live requests are monitored: drift from the training data, payload logging, outliers and alerts. Without this
-/// section, nothing is monitored and requests have no overhead.
+/// How a model's live requests are monitored: drift from the training data, payload logging, outliers and alerts. If the serving
+/// policy has no <c>watch</c> section, nothing is monitored, and monitoring adds no overhead to requests.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchPolicy")]
@@ -19,7 +19,11 @@ public sealed record WatchPolicy
     [Range(0, 1, Above = true)]
     public double Sample { get; init; } = 1;
 
-    /// <summary>The reference dataset version. Null means the training dataset from the version's lineage; an imported model has none.</summary>
+    /// <summary>
+    /// The dataset version that live requests are compared with to detect drift. Null selects the dataset that the model version was
+    /// trained on, according to its lineage. An imported model has a default reference dataset only if it was imported with
+    /// <c>--dataset</c>.
+    /// </summary>
     [Id(1)]
     public DatasetVersionId? Reference { get; init; }
 
@@ -29,23 +33,23 @@ public sealed record WatchPolicy
     public string ReferenceSplit { get; init; } = "train";
 
     /// <summary>
-    /// Maps inputs and outputs to dataset columns with different names, as <c>"input": "column"</c>; at most 1,000. Models trained on the
-    /// cluster do not need this mapping.
+    /// Maps model inputs and outputs to the columns of the reference dataset where their names differ, as at most 1,000
+    /// <c>"input": "column"</c> entries. Models trained on the cluster need no column mapping.
     /// </summary>
     [Id(3)]
     public IReadOnlyDictionary<string, string> Columns { get; init; } =
         new Dictionary<string, string>();
 
     /// <summary>
-    /// The window length in seconds, 10 to 86,400. Windows are aligned to the Unix epoch: with a length of 300, they start at 12:00, 12:05
-    /// and so on.
+    /// The length of each monitoring time window in seconds, 10 to 86,400. Time windows are aligned to the Unix epoch, so 300-second
+    /// windows start at 12:00, 12:05 and so on.
     /// </summary>
     /// <value>The default is 300.</value>
     [Id(4)]
     [Range(10, 86_400)]
     public int WindowSeconds { get; init; } = 300;
 
-    /// <summary>The number of closed windows to retain, 1 to 96.</summary>
+    /// <summary>The number of completed time windows to retain, 1 to 96.</summary>
     /// <value>The default is 12.</value>
     [Id(5)]
     [Range(1, 96)]
@@ -61,25 +65,27 @@ public sealed record WatchPolicy
     [Id(7)]
     public IReadOnlyList<AlertRule> Alerts { get; init; } = [];
 
-    /// <summary>How requests unlike the training data are detected; null disables outlier detection.</summary>
+    /// <summary>The settings for detecting requests that are unlike the training data, or null to disable outlier detection.</summary>
     [Id(8)]
     public OutlierPolicy? Outliers { get; init; }
 
-    /// <summary>Which requests are logged to a dataset; null disables payload logging.</summary>
+    /// <summary>The settings for logging requests to a dataset, or null to disable payload logging.</summary>
     [Id(9)]
     public PayloadPolicy? Payloads { get; init; }
 
-    /// <summary>How predictions are stored to be joined with ground truth; null disables quality monitoring.</summary>
+    /// <summary>The settings for storing predictions and joining them with ground truth, or null to disable quality monitoring.</summary>
     [Id(10)]
     public QualityPolicy? Quality { get; init; }
 
-    /// <summary>How rows far from the reference data are detected; null disables the detection.</summary>
+    /// <summary>
+    /// The settings for detecting input rows that are far from the reference data, or null to disable out-of-distribution detection.
+    /// </summary>
     [Id(11)]
     public OutOfDistributionPolicy? OutOfDistribution { get; init; }
 
     /// <summary>
-    /// Whether to enable the built-in alerts on missing values and input drift. A rule in <see cref="Alerts"/> replaces the corresponding
-    /// built-in alert. Null means true.
+    /// Whether to enable the built-in alerts on missing values and input drift. A rule in <see cref="Alerts"/> replaces the
+    /// corresponding built-in alert. The built-in alerts are enabled if the setting is null.
     /// </summary>
     [Id(12)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

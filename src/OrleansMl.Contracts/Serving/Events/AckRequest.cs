@@ -3,15 +3,20 @@ namespace OrleansMl.Contracts.Serving.Events;
 /// <summary>A consumer's acknowledgement that events were processed.</summary>
 public sealed record AckRequest
 {
-    /// <summary>The partition.</summary>
+    /// <summary>The number of the partition whose events are acknowledged.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The fencing token of the fetched partition.</summary>
+    /// <summary>
+    /// The fencing token that the fetch returned for the partition, which shows that the consumer still owns the partition.
+    /// </summary>
     public required long Fence { get; init; }
 
-    /// <summary>All events before this position are processed; null leaves the position unchanged.</summary>
+    /// <summary>
+    /// The position of the next event to consume, which acknowledges all earlier events in the partition. Null leaves the consumer
+    /// group's position unchanged.
+    /// </summary>
     public long? Next { get; init; }
 
-    /// <summary>The positions of retried dead letters that are now processed.</summary>
+    /// <summary>The partition positions of the dead letters that the consumer has now retried successfully.</summary>
     public IReadOnlyList<long> Retried { get; init; } = [];
 }

@@ -15,19 +15,22 @@ public sealed record ConsumerGroupSnapshot
     /// <summary>The group's delivery settings.</summary>
     public required ConsumerGroupSpec Spec { get; init; }
 
-    /// <summary>For a subscription, how the events are processed.</summary>
+    /// <summary>The settings for scoring the events with a model, if the group is a subscription.</summary>
     public SubscriptionSpec? Subscription { get; init; }
 
     /// <summary>Whether the group is paused. A paused group receives no events.</summary>
     public bool Paused { get; init; }
 
-    /// <summary>The reason for the pause; empty if none was given.</summary>
+    /// <summary>The reason for the pause, or an empty string if no reason was given.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>The revision number, incremented on each change.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>A counter that is included in the ID of each prediction that a subscription publishes. Each recompute request increments the counter, so recomputed predictions get new IDs.</summary>
+    /// <summary>
+    /// A counter that is included in the ID of each prediction that a subscription publishes. Each request to score past events again
+    /// increments the counter, so recomputed predictions get new IDs.
+    /// </summary>
     public required long Epoch { get; init; }
 
     /// <summary>When the group was created.</summary>
@@ -39,7 +42,7 @@ public sealed record ConsumerGroupSnapshot
     /// <summary>The number of dead letters.</summary>
     public required long Dead { get; init; }
 
-    /// <summary>The next position in each partition, comma-separated.</summary>
+    /// <summary>The position of the next event to consume in each partition, as a comma-separated list.</summary>
     public required string Position { get; init; }
 
     /// <summary>The group's state in each partition.</summary>

@@ -6,8 +6,8 @@ namespace OrleansMl.Contracts.Serving.Events;
 public sealed record ConsumerGroupSpec
 {
     /// <summary>
-    /// The start position of a new group: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions. An existing group keeps its
-    /// position. Default <c>earliest</c>.
+    /// Where a new group starts reading the topic: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or one position per partition.
+    /// The setting does not move a group that already exists. Default <c>earliest</c>.
     /// </summary>
     public string Start { get; init; } = "earliest";
 
@@ -15,7 +15,10 @@ public sealed record ConsumerGroupSpec
     [Range(1, 1_000)]
     public int MaxTries { get; init; } = 5;
 
-    /// <summary>The lease duration in seconds, 1 to 3,600. A consumer loses its partitions if it neither fetches nor acknowledges events for this long. Default 30.</summary>
+    /// <summary>
+    /// The duration of a consumer's lease on its partitions in seconds, 1 to 3,600. A consumer loses its partitions if it neither
+    /// fetches nor acknowledges events for the duration of the lease. Default 30.
+    /// </summary>
     [Range(1, 3_600)]
     public double LeaseSeconds { get; init; } = 30;
 }

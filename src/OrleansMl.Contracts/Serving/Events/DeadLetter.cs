@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>An event that a group could not consume.</summary>
+/// <summary>An event that a consumer group failed to process and set aside for a later retry.</summary>
 public sealed record DeadLetter
 {
     /// <summary>The dead letter's ID in the group: <c>PARTITION-POSITION</c>.</summary>

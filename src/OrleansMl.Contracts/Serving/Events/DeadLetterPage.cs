@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>Dead letters of a group, oldest first.</summary>
+/// <summary>One page of a consumer group's dead letters, oldest first.</summary>
 public sealed record DeadLetterPage
 {
     /// <summary>The dead letters.</summary>

@@ -6,10 +6,16 @@ public sealed record EventMapping
     /// <summary>The payload format. Default <see cref="EventInputFormat.Instance"/>.</summary>
     public EventInputFormat Format { get; init; } = EventInputFormat.Instance;
 
-    /// <summary>The dot-separated path to the input, such as <c>payload.features</c>; empty for the whole payload.</summary>
+    /// <summary>
+    /// The dot-separated path to the model's input within the event's JSON, such as <c>payload.features</c>. An empty path selects
+    /// the whole payload.
+    /// </summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Maps each model input to the path of its value, relative to <see cref="Path"/>. Leave it empty if the JSON fields are named like the model's inputs. Applies only to the format <see cref="EventInputFormat.Instance"/>.</summary>
+    /// <summary>
+    /// Maps each model input to the path of its value, relative to <see cref="Path"/>. Leave the mapping empty if the JSON fields are
+    /// named like the model's inputs. The mapping applies only to the format <see cref="EventInputFormat.Instance"/>.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Fields { get; init; } =
         new Dictionary<string, string>();
 }

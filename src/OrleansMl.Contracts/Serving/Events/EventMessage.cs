@@ -16,11 +16,11 @@ public sealed record EventMessage
     [Id(1)]
     public string? Key { get; init; }
 
-    /// <summary>The event type, for consumers; empty if there is none.</summary>
+    /// <summary>The event type, a label that consumers can read, or an empty string if the event has no type.</summary>
     [Id(2)]
     public string Type { get; init; } = "";
 
-    /// <summary>The payload; UTF-8 JSON if <see cref="IsJson"/> is true.</summary>
+    /// <summary>The event's payload, which is UTF-8 JSON if <see cref="IsJson"/> is true.</summary>
     [Id(3)]
     public required ReadOnlyMemory<byte> Data { get; init; }
 

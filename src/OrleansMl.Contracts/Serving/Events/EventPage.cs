@@ -1,11 +1,13 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A page of events, starting at a position.</summary>
+/// <summary>One page of a topic's events, starting at the requested position.</summary>
 public sealed record EventPage
 {
     /// <summary>The events, in order within each partition.</summary>
     public required IReadOnlyList<EventRecord> Events { get; init; }
 
-    /// <summary>The <c>from</c> value for the next page: the next position in each partition, comma-separated.</summary>
+    /// <summary>
+    /// The value to pass as <c>from</c> to read the next page: a comma-separated list with the next position in each partition.
+    /// </summary>
     public required string Next { get; init; }
 }

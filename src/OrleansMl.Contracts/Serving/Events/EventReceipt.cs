@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The receipt that a publisher gets once an event is durable.</summary>
+/// <summary>The receipt that a publisher gets once an event is stored durably.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.EventReceipt")]
 public sealed record EventReceipt
@@ -13,11 +13,14 @@ public sealed record EventReceipt
     [Id(1)]
     public required int Partition { get; init; }
 
-    /// <summary>The event's position in the partition, from 0 and without gaps.</summary>
+    /// <summary>The event's position in its partition. Positions are consecutive integers that start at 0.</summary>
     [Id(2)]
     public required long Position { get; init; }
 
-    /// <summary>Whether the event is a duplicate. If so, the partition and position are those of the original.</summary>
+    /// <summary>
+    /// Whether the topic already had an event with the same ID. The receipt for a duplicate gives the partition and position of the
+    /// original event.
+    /// </summary>
     [Id(3)]
     public bool Duplicate { get; init; }
 }

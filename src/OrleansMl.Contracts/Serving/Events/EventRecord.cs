@@ -8,10 +8,10 @@ public sealed record EventRecord
     /// <summary>The event's ID.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The event's key; null if there is none.</summary>
+    /// <summary>The event's partition key, or null if the event has no key.</summary>
     public string? Key { get; init; }
 
-    /// <summary>The event's type; empty if there is none.</summary>
+    /// <summary>The event's type, or an empty string if the event has no type.</summary>
     public string Type { get; init; } = "";
 
     /// <summary>The event's partition.</summary>

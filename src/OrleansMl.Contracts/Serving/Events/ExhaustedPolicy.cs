@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>How an event that has exhausted its attempts is handled.</summary>
+/// <summary>What a subscription does with an event that has failed the maximum number of attempts.</summary>
 public enum ExhaustedPolicy
 {
-    /// <summary>The event becomes a dead letter, and its partition continues with the next event.</summary>
+    /// <summary>The event becomes a dead letter, and the subscription continues with the partition's next event.</summary>
     DeadLetter,
 
-    /// <summary>The subscription pauses at the event, so that no event is skipped.</summary>
+    /// <summary>The subscription pauses at the failed event, so that no event is skipped.</summary>
     Pause,
 }

@@ -6,6 +6,9 @@ namespace OrleansMl.Contracts.Serving.Events;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FetchAnswer
 {
-    /// <summary>One entry per partition with events. Each fetch redelivers the events until they are acknowledged.</summary>
+    /// <summary>
+    /// The fetched events, with one entry for each partition that has events. Every fetch returns the same events again until the
+    /// consumer acknowledges them.
+    /// </summary>
     public required IReadOnlyList<FetchedPartition> Partitions { get; init; }
 }

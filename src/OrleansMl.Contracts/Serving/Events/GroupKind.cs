@@ -6,15 +6,18 @@ public enum GroupKind
     /// <summary>External programs fetch and acknowledge events.</summary>
     Consumer,
 
-    /// <summary>The cluster runs a model on each event.</summary>
+    /// <summary>The cluster scores each event with a model.</summary>
     Subscription,
 
-    /// <summary>The cluster forwards events to a broker.</summary>
+    /// <summary>The cluster forwards events to an external message broker.</summary>
     Bridge,
 
-    /// <summary>The cluster imports an external broker's messages into a topic. The group tracks a position in the broker's stream instead of in a topic.</summary>
+    /// <summary>
+    /// The cluster imports an external broker's messages into a topic. A source group tracks a position in the broker's stream
+    /// instead of in a topic.
+    /// </summary>
     Source,
 
-    /// <summary>The cluster runs a flow for each event.</summary>
+    /// <summary>The cluster runs a flow (a workflow) for each event.</summary>
     Flow,
 }

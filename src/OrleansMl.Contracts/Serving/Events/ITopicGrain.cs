@@ -8,11 +8,18 @@ namespace OrleansMl.Contracts.Serving.Events;
 [GrainResource(ResourceKind.Topic)]
 public interface ITopicGrain : IGrainWithStringKey
 {
-    /// <summary>Appends events atomically. The events are stored durably before the call returns. An event whose ID is already in the topic is not appended again.</summary>
+    /// <summary>
+    /// Appends events atomically. The events are stored durably before the call returns. An event whose ID is already in the topic is
+    /// not appended again.
+    /// </summary>
     /// <returns>One receipt per event, in order.</returns>
-    /// <exception cref="InvalidInputException">An event exceeds a limit; the message gives its index.</exception>
+    /// <exception cref="InvalidInputException">
+    /// An event exceeds a limit. The error message gives the index of the invalid event.
+    /// </exception>
     /// <exception cref="NotFoundException">No such topic.</exception>
-    /// <exception cref="OverloadedException">Consumers are too far behind; publish the same events again later.</exception>
+    /// <exception cref="OverloadedException">
+    /// A consumer group has reached the topic's limit on unconsumed events. Publish the same events again later.
+    /// </exception>
     [ClientAccess(Permission.Predict, OwnerOnly = true)]
     [Alias("Publish")]
     Task<IReadOnlyList<EventReceipt>> PublishAsync(
@@ -20,7 +27,10 @@ public interface ITopicGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Subscribes a flow to the topic, so that each new event starts a run. The subscription is stored durably before the call returns. Has no effect if the flow is already subscribed.</summary>
+    /// <summary>
+    /// Subscribes a flow to the topic, so that each new event starts a run. The subscription is stored durably before the call
+    /// returns. The call has no effect if the flow is already subscribed.
+    /// </summary>
     /// <exception cref="NotFoundException">No such topic.</exception>
     [Alias("Follow")]
     Task FollowAsync(string flow, CancellationToken cancellationToken);

@@ -9,6 +9,8 @@ public sealed record NackAnswer
     /// <summary>The number of failed attempts for the event.</summary>
     public required int Tries { get; init; }
 
-    /// <summary>Whether the event is now a dead letter, so that the group continues with the next event.</summary>
+    /// <summary>
+    /// Whether the failed event has become a dead letter, in which case the consumer group continues with the next event.
+    /// </summary>
     public required bool Dead { get; init; }
 }

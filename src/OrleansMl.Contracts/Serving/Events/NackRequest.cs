@@ -6,10 +6,12 @@ public sealed record NackRequest
     /// <summary>The partition.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The fencing token of the fetched partition.</summary>
+    /// <summary>
+    /// The fencing token that the fetch returned for the partition, which shows that the consumer still owns the partition.
+    /// </summary>
     public required long Fence { get; init; }
 
-    /// <summary>The event's position; all earlier events are processed.</summary>
+    /// <summary>The position of the failed event. The request also acknowledges all earlier events in the partition.</summary>
     public required long Position { get; init; }
 
     /// <summary>The error to store with the event, at most 2,000 characters.</summary>

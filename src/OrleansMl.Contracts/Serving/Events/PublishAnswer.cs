@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The response to a publish request, sent once the events are durable.</summary>
+/// <summary>The response to a publish request, sent once the events are stored durably.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PublishAnswer
 {

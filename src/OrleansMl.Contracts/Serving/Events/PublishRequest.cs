@@ -3,6 +3,6 @@ namespace OrleansMl.Contracts.Serving.Events;
 /// <summary>A request to publish events atomically.</summary>
 public sealed record PublishRequest
 {
-    /// <summary>1 to 1,000 events.</summary>
+    /// <summary>The events to publish, 1 to 1,000.</summary>
     public required IReadOnlyList<EventRequest> Events { get; init; }
 }

@@ -1,11 +1,17 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A request to move a group to another position.</summary>
+/// <summary>A request to move a consumer group to another position in its topic, to replay or skip events.</summary>
 public sealed record SeekRequest
 {
-    /// <summary><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or the next position in each partition, comma-separated.</summary>
+    /// <summary>
+    /// The position to move to: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or a comma-separated list with the next position in
+    /// each partition.
+    /// </summary>
     public required string Position { get; init; }
 
-    /// <summary>For a subscription, whether events that were already scored are scored again and produce new output events. If false, replayed events produce no new output events.</summary>
+    /// <summary>
+    /// Whether a subscription scores replayed events again and publishes new output events for them. If <c>Recompute</c> is false,
+    /// replayed events produce no new output events.
+    /// </summary>
     public bool Recompute { get; init; }
 }

@@ -2,16 +2,25 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>A subscription: a model scores each event of a topic and publishes the predictions to another topic. Each event takes effect exactly once.</summary>
+/// <summary>
+/// The settings of a subscription, which scores each event of a topic with a model and publishes the predictions to another topic.
+/// Each input event affects the output topic exactly once.
+/// </summary>
 public sealed record SubscriptionSpec
 {
     /// <summary>The model's name.</summary>
     public required string Model { get; init; }
 
-    /// <summary>A version number, an alias or <c>latest</c>. If empty, the model's traffic policy chooses the version, as for online requests. Without a policy, <c>champion</c> is used, or the latest version if there is no champion.</summary>
+    /// <summary>
+    /// The model version that scores the events: a version number, an alias or <c>latest</c>. If the version is empty, the model's
+    /// traffic policy chooses the version, as it does for online requests. If the version is empty and the model has no traffic
+    /// policy, the <c>champion</c> version is used, or the latest version if there is no champion.
+    /// </summary>
     public string Version { get; init; } = "";
 
-    /// <summary>The topic that receives the predictions. It must exist and differ from the consumed topic.</summary>
+    /// <summary>
+    /// The topic that receives the predictions. The output topic must already exist and must differ from the input topic.
+    /// </summary>
     public required string Output { get; init; }
 
     /// <summary>How an event's payload becomes the model's input.</summary>
@@ -22,14 +31,17 @@ public sealed record SubscriptionSpec
     public int BatchSize { get; init; } = 32;
 
     /// <summary>
-    /// The start position of a new subscription: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions. An existing subscription keeps
-    /// its position. Default <c>earliest</c>.
+    /// Where a new subscription starts reading the topic: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or one position per
+    /// partition. The setting does not move a subscription that already exists. Default <c>earliest</c>.
     /// </summary>
     public string Start { get; init; } = "earliest";
 
     /// <summary>The number of failed attempts after which <see cref="OnExhausted"/> applies, 1 to 1,000. An event that is invalid for the model is not retried. Default 5.</summary>
     public int MaxTries { get; init; } = 5;
 
-    /// <summary>How an event that has exhausted its attempts is handled. Default <see cref="ExhaustedPolicy.DeadLetter"/>.</summary>
+    /// <summary>
+    /// What the subscription does with an event that has failed the maximum number of attempts. Default
+    /// <see cref="ExhaustedPolicy.DeadLetter"/>.
+    /// </summary>
     public ExhaustedPolicy OnExhausted { get; init; } = ExhaustedPolicy.DeadLetter;
 }

@@ -1,12 +1,12 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The range of positions in a partition.</summary>
+/// <summary>The range of event positions that one partition of a topic currently stores.</summary>
 public sealed record TopicPartition
 {
     /// <summary>The partition's number, from 0.</summary>
     public required int Partition { get; init; }
 
-    /// <summary>The oldest retained position.</summary>
+    /// <summary>The position of the oldest event that the partition still stores.</summary>
     public required long First { get; init; }
 
     /// <summary>The position that the next event gets.</summary>

@@ -15,7 +15,7 @@ public sealed record TopicSnapshot
     /// <summary>The topic's partitions.</summary>
     public required IReadOnlyList<TopicPartition> Partitions { get; init; }
 
-    /// <summary>The number of events that the slowest group has not consumed; 0 if there are no groups.</summary>
+    /// <summary>The number of events that the slowest consumer group has not consumed, or 0 if the topic has no groups.</summary>
     public long Backlog { get; init; }
 
     /// <summary>The names of the topic's consumer groups.</summary>

@@ -9,8 +9,9 @@ public sealed record TopicSpec
     public static TopicSpec Default { get; } = new();
 
     /// <summary>
-    /// The number of partitions, 1 to 64. Each partition keeps its events in order, and is read by one consumer of a group at a time. The number cannot be changed, because a key must
-    /// stay in its partition. Default 4.
+    /// The number of partitions, 1 to 64. Each partition keeps its events in order, and is read by one consumer of a group at a time.
+    /// The number of partitions cannot be changed later, because events with the same key must always go to the same partition.
+    /// Default 4.
     /// </summary>
     [Range(1, 64)]
     public int Partitions { get; init; } = 4;
@@ -19,7 +20,10 @@ public sealed record TopicSpec
     [Range(1, 1 << 20)]
     public int MaxEventBytes { get; init; } = 256 * 1024;
 
-    /// <summary>The maximum number of unconsumed events per consumer group, 1 to 1,000,000,000. While a group is at this limit, publishing is rejected and must be retried later. Default 1,000,000.</summary>
+    /// <summary>
+    /// The maximum number of unconsumed events per consumer group, 1 to 1,000,000,000. While any consumer group has the maximum
+    /// backlog, the topic rejects new events, and publishers must retry later. Default 1,000,000.
+    /// </summary>
     [Range(1, 1_000_000_000)]
     public long MaxBacklog { get; init; } = 1_000_000;
 
@@ -27,11 +31,14 @@ public sealed record TopicSpec
     [Range(0, 87_600, Above = true)]
     public double RetentionHours { get; init; } = 168;
 
-    /// <summary>The retained payload size in bytes, at least 1,048,576. Events that a group has not consumed are retained beyond this limit. Default 1 GiB.</summary>
+    /// <summary>
+    /// The maximum total size of the event payloads that the topic retains, in bytes, at least 1,048,576. Events that a consumer
+    /// group has not yet consumed are retained even if the topic exceeds its size limit. Default 1 GiB.
+    /// </summary>
     [Range(1 << 20, 1L << 50)]
     public long RetentionBytes { get; init; } = 1L << 30;
 
-    /// <summary>The number of hours for which an event's ID is kept for deduplication; 0 means forever. Default 168.</summary>
+    /// <summary>The number of hours for which an event's ID is kept for deduplication, or 0 to keep IDs forever. Default 168.</summary>
     [Range(0, 87_600)]
     public double DedupeHours { get; init; } = 168;
 }

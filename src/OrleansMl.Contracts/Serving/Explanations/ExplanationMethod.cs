@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 [Alias("oml.ExplanationMethod")]
 public enum ExplanationMethod
 {
-    /// <summary>The decrease in the output when one feature is replaced by the baseline and the others are unchanged.</summary>
+    /// <summary>A feature's contribution is the decrease in the output when only that feature is replaced by its baseline value.</summary>
     [JsonStringEnumMemberName("occlusion")]
     Occlusion = 0,
 
@@ -16,8 +16,8 @@ public enum ExplanationMethod
     ShapleySampling = 1,
 
     /// <summary>
-    /// Exact Shapley values, for boosted trees only. For regression, the values have the same unit as the output. For classification, they
-    /// are on the scale of the raw scores (log-odds for binary classification).
+    /// Exact Shapley values, for boosted trees only. For regression, the Shapley values have the same unit as the model's output. For
+    /// classification, the Shapley values are on the scale of the raw scores (log-odds for binary classification).
     /// </summary>
     [JsonStringEnumMemberName("shapley")]
     Shapley = 2,

@@ -1,10 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
 /// <summary>
-/// A request to explain each input row (<c>parameters.explain</c>). The response has these additional outputs:
-/// <c>explanation_INPUT</c> (FP32: the contribution of each feature, element or patch), <c>explanation_value</c> and
-/// <c>explanation_base</c> (the explained output for the row and for the baseline) and <c>explanation_target</c> (INT64: the index of
-/// the explained output element). For a classifier, <c>explained_class</c> (BYTES) is the label of the explained class.
+/// A request to explain the prediction for each input row, sent as <c>parameters.explain</c>. The response gains an output
+/// <c>explanation_INPUT</c> (FP32) that holds the contribution of each feature, tensor element or image patch. The outputs
+/// <c>explanation_value</c> and <c>explanation_base</c> hold the value of the explained output for the row and for the baseline,
+/// respectively. The output <c>explanation_target</c> (INT64) holds the index of the explained output element. For a classifier, the
+/// output <c>explained_class</c> (BYTES) holds the label of the explained class.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ExplanationRequest")]
@@ -23,33 +24,40 @@ public sealed record ExplanationRequest
     [Id(1)]
     public int Samples { get; init; } = 16;
 
-    /// <summary>The value that replaces a masked feature.</summary>
+    /// <summary>The value that replaces a feature when the explanation masks the feature to measure its contribution.</summary>
     /// <value>The default is <c>mean</c>.</value>
     [Id(2)]
     public ExplanationBaseline Baseline { get; init; }
 
-    /// <summary>The output to explain; null selects the probabilities if present, otherwise the first numeric output.</summary>
+    /// <summary>
+    /// The name of the model output to explain. Null selects the class probabilities if the model outputs them, and otherwise the
+    /// first numeric output.
+    /// </summary>
     [Id(3)]
     public string? Output { get; init; }
 
-    /// <summary>The index of the element in the output row, from 0; null selects the predicted class, or else the largest element.</summary>
+    /// <summary>
+    /// The zero-based index of the output element to explain in each row. Null selects the predicted class, or the largest element if
+    /// there is no predicted class.
+    /// </summary>
     [Id(4)]
     public int? Target { get; init; }
 
-    /// <summary>The seed for the permutations. The same seed gives the same values.</summary>
+    /// <summary>The random seed for sampling feature permutations. The same seed gives the same explanation.</summary>
     [Id(5)]
     public long Seed { get; init; } = 42;
 
     /// <summary>
-    /// The size of a patch, which is masked as one feature. For images, this is the side length in pixels; for vectors, the number of
-    /// adjacent elements. By default, an image is divided into at most 7 × 7 patches, and each vector element is a separate feature.
+    /// The size of a patch, which is a group of adjacent input values that is masked as one feature. For images, the patch size is
+    /// the side length in pixels. For vectors, the patch size is the number of adjacent elements. By default, an image is divided
+    /// into at most 7 × 7 patches, and each vector element is a separate feature.
     /// </summary>
     [Id(6)]
     public int? Patch { get; init; }
 
     /// <summary>
-    /// The label of the class to explain, instead of <see cref="Target"/>. Null selects the predicted class, which follows the decision
-    /// threshold; for a binary output, null selects true.
+    /// The label of the class to explain, as an alternative to the index in <see cref="Target"/>. Null selects the class that the
+    /// model predicts, taking its decision threshold into account. For a binary output, null selects the class <c>true</c>.
     /// </summary>
     [Id(7)]
     public string? Class { get; init; }

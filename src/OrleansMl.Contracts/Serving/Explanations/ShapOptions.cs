@@ -1,16 +1,23 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
-/// <summary>What a request for SHAP values explains, and how.</summary>
+/// <summary>The options of a request for SHAP values: the output and class to explain, and the sampling settings.</summary>
 public sealed record ShapOptions
 {
-    /// <summary>The output to explain; null: the probabilities, or else the first numeric output.</summary>
+    /// <summary>
+    /// The name of the model output to explain. Null selects the class probabilities if the model outputs them, and otherwise the
+    /// first numeric output.
+    /// </summary>
     public string? Output { get; init; }
 
-    /// <summary>The class to explain; null: the second of two classes, or else each row's most probable class.</summary>
+    /// <summary>
+    /// The class to explain. Null selects the second class if the model has two classes, and otherwise each row's most probable
+    /// class.
+    /// </summary>
     public string? Class { get; init; }
 
     /// <summary>
-    /// For a model without an exact method: the number of sampled feature permutations per row, 1 to 10,000. The default is 4.
+    /// The number of feature permutations sampled per row, 1 to 10,000, used when the model's SHAP values cannot be computed exactly.
+    /// The default is 4.
     /// </summary>
     public int Samples { get; init; } = 4;
 

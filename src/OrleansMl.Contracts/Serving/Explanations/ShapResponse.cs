@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
-/// <summary>Interventional SHAP values of some rows against a background set.</summary>
+/// <summary>The interventional SHAP values of the requested rows, computed against a set of background rows.</summary>
 public sealed record ShapResponse
 {
     /// <summary>The explained version.</summary>
@@ -9,10 +9,15 @@ public sealed record ShapResponse
     /// <summary>The explained output.</summary>
     public required string Output { get; init; }
 
-    /// <summary><c>tree</c> or <c>linear</c>, which are exact, or <c>sampled</c>.</summary>
+    /// <summary>
+    /// The method that computed the SHAP values: <c>tree</c> (exact), <c>linear</c> (exact) or <c>sampled</c> (an estimate).
+    /// </summary>
     public required string Method { get; init; }
 
-    /// <summary>The unit of the values: <c>output</c>, <c>probability</c>, <c>log-odds</c>, <c>logit</c> (before the softmax) or <c>log</c>.</summary>
+    /// <summary>
+    /// The scale of the SHAP values: <c>output</c>, <c>probability</c>, <c>log-odds</c>, <c>logit</c> (before the softmax) or
+    /// <c>log</c>.
+    /// </summary>
     public required string Scale { get; init; }
 
     /// <summary>

@@ -1,14 +1,20 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
-/// <summary>The SHAP values of one row. <see cref="Base"/> plus all <see cref="Values"/> is its prediction, on the scale of <see cref="ShapResponse.Scale"/>.</summary>
+/// <summary>
+/// The SHAP values of one row. The sum of <see cref="Base"/> and all <see cref="Values"/> equals the row's prediction, on the scale
+/// given by <see cref="ShapResponse.Scale"/>.
+/// </summary>
 public sealed record ShapRow
 {
-    /// <summary>The explained class, or the position in an output without class labels; null if the output is one number.</summary>
+    /// <summary>
+    /// The label of the explained class, or the index of the explained element if the output has no class labels. The class is null
+    /// if the output is a single number.
+    /// </summary>
     public string? Class { get; init; }
 
-    /// <summary>The mean prediction over the background.</summary>
+    /// <summary>The model's mean prediction over the background rows.</summary>
     public required double Base { get; init; }
 
-    /// <summary>One value for each of <see cref="ShapResponse.Features"/>.</summary>
+    /// <summary>The row's SHAP values, one for each feature in <see cref="ShapResponse.Features"/>.</summary>
     public required IReadOnlyList<double> Values { get; init; }
 }

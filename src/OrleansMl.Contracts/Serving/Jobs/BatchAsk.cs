@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A request to score a dataset with a model, before names are resolved to versions.</summary>
+/// <summary>A request to score a dataset with a model, in which the model and dataset are not yet resolved to specific versions.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchAsk")]
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -13,8 +13,8 @@ public sealed record BatchAsk
     public required string Model { get; init; }
 
     /// <summary>
-    /// A version number, an alias or <c>latest</c>. An empty string selects the version that is served by default, ignoring any traffic
-    /// split.
+    /// The model version to use: a version number, an alias or <c>latest</c>. An empty string selects the version that is served by
+    /// default, ignoring any traffic split.
     /// </summary>
     [Id(1)]
     public string Reference { get; init; } = "";
@@ -23,15 +23,15 @@ public sealed record BatchAsk
     [Id(2)]
     public required string Dataset { get; init; }
 
-    /// <summary>The dataset version; null for the latest.</summary>
+    /// <summary>The dataset version to score, or null for the latest version.</summary>
     [Id(3)]
     public int? DatasetVersion { get; init; }
 
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</summary>
+    /// <summary>The dataset split to score (<c>train</c>, <c>validation</c> or <c>test</c>), or null to score all rows.</summary>
     [Id(4)]
     public string? Split { get; init; }
 
-    /// <summary>The dataset columns to include with the outputs.</summary>
+    /// <summary>The dataset columns to copy into the result, next to the model's outputs.</summary>
     [Id(5)]
     public IReadOnlyList<string> Keep { get; init; } = [];
 
@@ -39,15 +39,22 @@ public sealed record BatchAsk
     [Id(6)]
     public string Prefix { get; init; } = "";
 
-    /// <summary>The dataset that receives the scored rows as a new version; null produces files to download.</summary>
+    /// <summary>
+    /// The dataset that receives the scored rows as a new version. If no output dataset is given, the job produces files to download.
+    /// </summary>
     [Id(7)]
     public string? Output { get; init; }
 
-    /// <summary>The number of rows between progress checkpoints, 1 to 1,000,000; null derives it from the width and number of rows.</summary>
+    /// <summary>
+    /// The number of rows between progress checkpoints, 1 to 1,000,000. If the chunk size is null, it is derived from the size of a
+    /// row and the number of rows.
+    /// </summary>
     [Id(8)]
     public int? ChunkRows { get; init; }
 
-    /// <summary>How long the result is retained after the job ends, 1 minute to 3,650 days; null for the silo's default.</summary>
+    /// <summary>
+    /// How long the result is retained after the job ends, 1 minute to 3,650 days. Null selects the silo's default retention period.
+    /// </summary>
     [Id(9)]
     public TimeSpan? KeepFor { get; init; }
 }

@@ -2,43 +2,50 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A request to score a dataset with a model, before names are resolved to versions.</summary>
+/// <summary>A request to score a dataset with a model, in which the model and dataset are not yet resolved to specific versions.</summary>
 public sealed record BatchScoringRequest
 {
     /// <summary>The model's name.</summary>
     public required string Model { get; init; }
 
     /// <summary>
-    /// A version number, an alias or <c>latest</c>. An empty string selects the version that is served by default, ignoring any traffic
-    /// split.
+    /// The model version to use: a version number, an alias or <c>latest</c>. An empty string selects the version that is served by
+    /// default, ignoring any traffic split.
     /// </summary>
     public string Reference { get; init; } = "";
 
     /// <summary>The dataset's name.</summary>
     public required string Dataset { get; init; }
 
-    /// <summary>The dataset version; null for the latest.</summary>
+    /// <summary>The dataset version to score, or null for the latest version.</summary>
     public int? DatasetVersion { get; init; }
 
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</summary>
+    /// <summary>The dataset split to score (<c>train</c>, <c>validation</c> or <c>test</c>), or null to score all rows.</summary>
     public string? Split { get; init; }
 
-    /// <summary>The dataset columns to include with the outputs.</summary>
+    /// <summary>The dataset columns to copy into the result, next to the model's outputs.</summary>
     public IReadOnlyList<string> Keep { get; init; } = [];
 
     /// <summary>The prefix for the names of output columns; at most 50 characters.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>The dataset that receives the scored rows as a new version; null produces files to download.</summary>
+    /// <summary>
+    /// The dataset that receives the scored rows as a new version. If no output dataset is given, the job produces files to download.
+    /// </summary>
     public string? Output { get; init; }
 
-    /// <summary>The number of rows between progress checkpoints, 1 to 1,000,000; null derives it from the width and number of rows.</summary>
+    /// <summary>
+    /// The number of rows between progress checkpoints, 1 to 1,000,000. If the chunk size is null, it is derived from the size of a
+    /// row and the number of rows.
+    /// </summary>
     public int? ChunkRows { get; init; }
 
-    /// <summary>How long the result is retained after the job ends, 1 minute to 3,650 days; null for the silo's default.</summary>
+    /// <summary>
+    /// How long the result is retained after the job ends, 1 minute to 3,650 days. Null selects the silo's default retention period.
+    /// </summary>
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator BatchScoringRequest?(BatchAsk? value) =>
         value is null
@@ -57,7 +64,7 @@ public sealed record BatchScoringRequest
                 KeepFor = value.KeepFor,
             };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts to the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator BatchAsk?(BatchScoringRequest? value) =>
         value is null

@@ -10,7 +10,7 @@ namespace OrleansMl.Contracts.Serving.Jobs;
 [GrainResource(ResourceKind.Task)]
 public interface IInferenceJobGrain : IGrainWithStringKey
 {
-    /// <summary>Submits the job; durable on return. Resubmitting the same spec yields the same job.</summary>
+    /// <summary>Submits the job and stores it durably before returning. Resubmitting the same spec yields the same job.</summary>
     /// <exception cref="InvalidInputException">The spec is invalid.</exception>
     /// <exception cref="NotFoundException">No such dataset version.</exception>
     /// <exception cref="ConflictException">Another job has this ID.</exception>
@@ -25,23 +25,29 @@ public interface IInferenceJobGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<InferenceJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Waits up to about 15 seconds for a revision other than the one seen and returns the job; null if it does not exist.</summary>
+    /// <summary>
+    /// Waits up to about 15 seconds for the job's revision to differ from <c>seen</c>, and then returns the job. Returns null if the
+    /// job does not exist.
+    /// </summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Checked)]
     [Alias("Wait")]
     Task<InferenceJobSnapshot?> WaitAsync(long seen, CancellationToken cancellationToken);
 
-    /// <summary>Requests cancellation. Has no effect on a job that has ended.</summary>
+    /// <summary>Requests cancellation of the job. The call has no effect on a job that has ended.</summary>
     /// <exception cref="NotFoundException">No such job.</exception>
     [ClientAccess(Permission.Train, ClientScope.Checked, Action = "job.cancel", Kind = "job")]
     [Alias("Cancel")]
     Task<InferenceJobSnapshot> CancelAsync(CancellationToken cancellationToken);
 
-    /// <summary>Starts an attempt on a silo; returns null if there is nothing to do.</summary>
+    /// <summary>Starts an attempt to run the job on a silo. Returns null if the job needs no new attempt.</summary>
     [Alias("BeginAttempt")]
     Task<InferenceJobSnapshot?> BeginAttemptAsync(string silo, CancellationToken cancellationToken);
 
-    /// <summary>Records a stored chunk; durable when this returns <see cref="AttemptDirective.Continue"/>.</summary>
+    /// <summary>
+    /// Records that a chunk of the job's predictions has been stored. The record is durable if the call returns
+    /// <see cref="AttemptDirective.Continue"/>.
+    /// </summary>
     [Alias("ReportChunk")]
     Task<AttemptDirective> ReportChunkAsync(
         int attempt,
@@ -53,7 +59,9 @@ public interface IInferenceJobGrain : IGrainWithStringKey
     [Alias("Complete")]
     Task<AttemptDirective> CompleteAsync(JobResult result, CancellationToken cancellationToken);
 
-    /// <summary>Records an attempt that ended without a result. The job then waits for another attempt or fails.</summary>
+    /// <summary>
+    /// Records an attempt that ended without a result. After an unsuccessful attempt, the job either waits for a retry or fails.
+    /// </summary>
     [Alias("EndAttempt")]
     Task EndAttemptAsync(JobFailure failure, CancellationToken cancellationToken);
 }

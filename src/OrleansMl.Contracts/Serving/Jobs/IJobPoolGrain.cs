@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The job queue of release 0.1.0, kept so that programs still compile. No grain implements it: scoring jobs wait in the common task queue.</summary>
+/// <summary>
+/// The job queue of release 0.1.0, kept so that older programs still compile. No grain implements this interface, because scoring
+/// jobs now wait in the same queue as other tasks.
+/// </summary>
 [Alias("oml.IJobPoolGrain")]
 [ClientAccess(Permission.None)]
 public interface IJobPoolGrain : IGrainWithStringKey
@@ -15,7 +18,7 @@ public interface IJobPoolGrain : IGrainWithStringKey
     [Alias("Enqueue")]
     Task EnqueueAsync(string job, CancellationToken cancellationToken);
 
-    /// <summary>Removes a job that must stop or has ended.</summary>
+    /// <summary>Removes a job from the queue when the job must stop or has ended.</summary>
     [Alias("Remove")]
     Task RemoveAsync(string job, CancellationToken cancellationToken);
 

@@ -24,11 +24,14 @@ public sealed record InferenceJobSnapshot
     [Id(3)]
     public long Revision { get; init; }
 
-    /// <summary>The number of the latest attempt, which is its fencing token; 0 if none has started.</summary>
+    /// <summary>
+    /// The number of the job's latest attempt, or 0 if no attempt has started. The attempt number also serves as a fencing token
+    /// against earlier attempts.
+    /// </summary>
     [Id(4)]
     public int Attempt { get; init; }
 
-    /// <summary>The silo of the latest attempt.</summary>
+    /// <summary>The silo that ran or is running the job's latest attempt.</summary>
     [Id(5)]
     public string Silo { get; init; } = "";
 
@@ -36,15 +39,17 @@ public sealed record InferenceJobSnapshot
     [Id(6)]
     public long RowsDone { get; init; }
 
-    /// <summary>The throughput in rows per second since the latest attempt started; 0 if not yet known.</summary>
+    /// <summary>The throughput in rows per second since the latest attempt started, or 0 if not yet known.</summary>
     [Id(7)]
     public double RowsPerSecond { get; init; }
 
-    /// <summary>The completed chunks, in order.</summary>
+    /// <summary>The chunks of rows that the job has finished scoring, in order.</summary>
     [Id(8)]
     public IReadOnlyList<JobChunk> Chunks { get; init; } = [];
 
-    /// <summary>The response to a stored request.</summary>
+    /// <summary>
+    /// The artifact that holds the model's response, for a job that scores a stored inference request instead of a dataset.
+    /// </summary>
     [Id(9)]
     public ArtifactId? Result { get; init; }
 
@@ -76,7 +81,10 @@ public sealed record InferenceJobSnapshot
     [Id(16)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Rows without a prediction and categories not seen in training; null if there are none.</summary>
+    /// <summary>
+    /// Notes on the job's data, such as rows that got no prediction and categories not seen in training, or null if there are no
+    /// notes.
+    /// </summary>
     [Id(17)]
     public JobNotes? Notes { get; init; }
 }

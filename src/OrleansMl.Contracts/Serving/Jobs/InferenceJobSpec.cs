@@ -4,7 +4,9 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The spec of a job that runs a model version on either a stored request or a dataset version.</summary>
+/// <summary>
+/// The specification of a scoring job, which runs a model version on either a stored inference request or a dataset version.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.InferenceJobSpec")]
 public sealed record InferenceJobSpec
@@ -13,7 +15,7 @@ public sealed record InferenceJobSpec
     [Id(0)]
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>A request's tensors, in the artifact store.</summary>
+    /// <summary>The artifact that holds the input tensors, for a job that scores a stored inference request instead of a dataset.</summary>
     [Id(1)]
     public ArtifactId? Request { get; init; }
 
@@ -21,11 +23,11 @@ public sealed record InferenceJobSpec
     [Id(2)]
     public DatasetVersionId? Dataset { get; init; }
 
-    /// <summary><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</summary>
+    /// <summary>The dataset split to score (<c>train</c>, <c>validation</c> or <c>test</c>), or null to score all rows.</summary>
     [Id(3)]
     public string? Split { get; init; }
 
-    /// <summary>The dataset columns to include with the outputs.</summary>
+    /// <summary>The dataset columns to copy into the result, next to the model's outputs.</summary>
     [Id(4)]
     public IReadOnlyList<string> Keep { get; init; } = [];
 
@@ -33,15 +35,20 @@ public sealed record InferenceJobSpec
     [Id(5)]
     public string Prefix { get; init; } = "";
 
-    /// <summary>The dataset that receives the scored rows as a new version; null produces files to download.</summary>
+    /// <summary>
+    /// The dataset that receives the scored rows as a new version. If no output dataset is given, the job produces files to download.
+    /// </summary>
     [Id(6)]
     public string? Output { get; init; }
 
-    /// <summary>The number of rows between progress checkpoints, 1 to 1,000,000. A silo failure loses at most this many rows of progress.</summary>
+    /// <summary>
+    /// The number of rows between progress checkpoints, 1 to 1,000,000. A silo failure loses at most the rows scored since the last
+    /// checkpoint.
+    /// </summary>
     [Id(7)]
     public int ChunkRows { get; init; } = 8_192;
 
-    /// <summary>How long the result is retained after the job ends; null for the silo's default.</summary>
+    /// <summary>How long the result is retained after the job ends, or null for the silo's default retention period.</summary>
     [Id(8)]
     public TimeSpan? KeepFor { get; init; }
 
@@ -54,7 +61,8 @@ public sealed record InferenceJobSpec
     public string SubmittedBy { get; init; } = "";
 
     /// <summary>
-    /// The lineage IDs of the feature views and dataset versions from which the job reads features. Null if the model uses no feature view.
+    /// The lineage IDs of the feature views and dataset versions from which the job reads features. The list is null if the model
+    /// uses no feature view.
     /// </summary>
     [Id(11)]
     public IReadOnlyList<string>? FeatureSources { get; init; }

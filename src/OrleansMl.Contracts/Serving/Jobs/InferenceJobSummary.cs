@@ -3,7 +3,9 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The catalogue's summary of a scoring job for lists, serialized as JSON with <see cref="ContractsJson"/>.</summary>
+/// <summary>
+/// The summary of a scoring job that appears in job lists. The summary is serialized as JSON with <see cref="ContractsJson"/>.
+/// </summary>
 public sealed record InferenceJobSummary
 {
     /// <summary>The job's ID.</summary>
@@ -12,7 +14,7 @@ public sealed record InferenceJobSummary
     /// <summary>The model version.</summary>
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>The dataset version that is scored; null for a stored request.</summary>
+    /// <summary>The dataset version that is scored, or null if the job scores a stored inference request.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
     /// <summary>The job's phase.</summary>

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A completed chunk of a job: the predictions for its rows, in row order.</summary>
+/// <summary>A completed chunk of a scoring job, which holds the predictions for a range of rows in row order.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobChunk")]
 public sealed record JobChunk
@@ -11,7 +11,7 @@ public sealed record JobChunk
     [Id(0)]
     public required int Index { get; init; }
 
-    /// <summary>The chunk's file; null if it has no rows.</summary>
+    /// <summary>The file that holds the chunk's predictions, or null if the chunk has no rows.</summary>
     [Id(1)]
     public ArtifactId? Artifact { get; init; }
 
@@ -23,11 +23,14 @@ public sealed record JobChunk
     [Id(3)]
     public long Bytes { get; init; }
 
-    /// <summary>The number of rows without a prediction, not included in <see cref="Rows"/>.</summary>
+    /// <summary>The number of rows that the model could not score, which <see cref="Rows"/> does not include.</summary>
     [Id(4)]
     public long Unanswered { get; init; }
 
-    /// <summary>Notes on the chunk's rows. Null in a stored chunk, because the job merges the notes of all chunks into one set.</summary>
+    /// <summary>
+    /// Notes on the chunk's rows, such as categories not seen in training. Once a chunk is stored, its notes are null, because the
+    /// job merges the notes of all chunks into one set.
+    /// </summary>
     [Id(5)]
     public JobNotes? Notes { get; init; }
 }

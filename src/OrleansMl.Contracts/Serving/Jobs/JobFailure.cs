@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>An attempt that ended without a result.</summary>
+/// <summary>A report that an attempt to run a scoring job ended without a result.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobFailure")]
 public sealed record JobFailure
@@ -13,11 +13,15 @@ public sealed record JobFailure
     [Id(1)]
     public required string Error { get; init; }
 
-    /// <summary>Whether a retry may succeed, because the model or the store was unavailable.</summary>
+    /// <summary>
+    /// Whether retrying the job may succeed, which is the case when the model or the storage was temporarily unavailable.
+    /// </summary>
     [Id(2)]
     public bool MayRetry { get; init; }
 
-    /// <summary>Whether the attempt ended on a stop request or a silo shutdown, which is not a failure.</summary>
+    /// <summary>
+    /// Whether the attempt ended because of a stop request or a silo shutdown. A stopped attempt does not count as a failure.
+    /// </summary>
     [Id(3)]
     public bool Stopped { get; init; }
 }

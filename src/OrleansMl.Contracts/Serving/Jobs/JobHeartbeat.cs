@@ -9,7 +9,7 @@ public sealed record JobHeartbeat
     [Id(0)]
     public required string Silo { get; init; }
 
-    /// <summary>The number of jobs that the silo runs concurrently; 0 if it accepts no more.</summary>
+    /// <summary>The number of jobs that the silo can run concurrently, or 0 if the silo accepts no more jobs.</summary>
     [Id(1)]
     public required int Slots { get; init; }
 

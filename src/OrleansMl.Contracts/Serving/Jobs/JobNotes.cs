@@ -2,13 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>Notes on the rows of a job.</summary>
+/// <summary>Notes on the data that a scoring job read, such as rows that could not be scored and categories not seen in training.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobNotes")]
 public sealed record JobNotes
 {
     /// <summary>
-    /// The maximum number of listed rows and categories. The counts also include the rows and categories that are not listed.
+    /// The maximum number of unscored rows, and of unseen categories, that the notes list individually. The total counts in the notes
+    /// also include the rows and categories that are not listed.
     /// </summary>
     public const int MaxNamed = 20;
 
@@ -20,15 +21,15 @@ public sealed record JobNotes
     [Id(1)]
     public IReadOnlyList<UnansweredRow> Unanswered { get; init; } = [];
 
-    /// <summary>The number of values not seen in training, in rows that were scored.</summary>
+    /// <summary>The number of values in the scored rows that belong to a category not seen in training.</summary>
     [Id(2)]
     public long UnseenValues { get; init; }
 
-    /// <summary>The first <see cref="MaxNamed"/> distinct unseen values.</summary>
+    /// <summary>The first <see cref="MaxNamed"/> distinct categories that were not seen in training.</summary>
     [Id(3)]
     public IReadOnlyList<UnseenCategory> Unseen { get; init; } = [];
 
-    /// <summary>A summary of the feature lookup for the rows; null if the model uses no feature view.</summary>
+    /// <summary>A summary of the feature store lookups for the job's rows, or null if the model uses no feature view.</summary>
     [Id(4)]
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
@@ -40,11 +41,17 @@ public sealed record JobNotes
         init;
     }
 
-    /// <summary>How columns were matched to an imported model's inputs, if not by their exact names; otherwise null.</summary>
+    /// <summary>
+    /// A description of how the dataset's columns were matched to an imported model's inputs, or null if they were matched by exact
+    /// name.
+    /// </summary>
     [Id(20)]
     public string? ColumnMatch { get; init; }
 
-    /// <summary>A message for each input column whose unit differs from its unit in the training data; null if there is none.</summary>
+    /// <summary>
+    /// A warning for each input column whose unit of measurement differs from its unit in the training data, or null if no unit
+    /// differs.
+    /// </summary>
     [Id(30)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? UnitWarnings { get; init; }

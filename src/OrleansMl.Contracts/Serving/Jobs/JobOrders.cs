@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The instructions for a silo.</summary>
+/// <summary>The scoring jobs that a silo must start and stop.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobOrders")]
 public sealed record JobOrders

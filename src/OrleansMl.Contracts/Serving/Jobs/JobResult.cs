@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The result of an attempt that completed all chunks.</summary>
+/// <summary>The result of a scoring job's attempt that scored all chunks of rows.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobResult")]
 public sealed record JobResult
@@ -12,11 +12,13 @@ public sealed record JobResult
     [Id(0)]
     public required int Attempt { get; init; }
 
-    /// <summary>The response to a stored request.</summary>
+    /// <summary>
+    /// The artifact that holds the model's response, for a job that scores a stored inference request instead of a dataset.
+    /// </summary>
     [Id(1)]
     public ArtifactId? Result { get; init; }
 
-    /// <summary>The dataset version that was committed.</summary>
+    /// <summary>The dataset version that the job created for the scored rows.</summary>
     [Id(2)]
     public DatasetVersionId? Dataset { get; init; }
 }

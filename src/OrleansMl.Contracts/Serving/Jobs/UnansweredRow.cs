@@ -9,23 +9,27 @@ public sealed record UnansweredRow
     [Id(0)]
     public required long Row { get; init; }
 
-    /// <summary>The row's first line in its source text file, from 1; null if unknown.</summary>
+    /// <summary>
+    /// The number of the line on which the row starts in its source text file, counted from 1, or null if the line is unknown.
+    /// </summary>
     [Id(1)]
     public long? Line { get; init; }
 
-    /// <summary>The column with the invalid value; empty if the model itself rejected the row.</summary>
+    /// <summary>The column with the invalid value, or an empty string if the model itself rejected the row.</summary>
     [Id(2)]
     public string Column { get; init; } = "";
 
-    /// <summary>The reason, without a final period: <c>'weight' has no value</c>.</summary>
+    /// <summary>The reason why the row could not be scored, without a final period, such as <c>'weight' has no value</c>.</summary>
     [Id(3)]
     public required string Reason { get; init; }
 
-    /// <summary>The name of the source file; null if <see cref="Line"/> is null.</summary>
+    /// <summary>The name of the source file, or null if <see cref="Line"/> is null.</summary>
     [Id(4)]
     public string? File { get; init; }
 
-    /// <summary>Formats the location and reason: <c>rows.csv, line 4: 'weight' has no value</c>.</summary>
+    /// <summary>
+    /// Formats the row's location and the reason for its failure as text, such as <c>rows.csv, line 4: 'weight' has no value</c>.
+    /// </summary>
     public override string ToString() =>
         $"{(File is null ? "" : $"{File}, ")}{(Line is { } line ? $"line {line}" : $"row {Row}")}: {Reason}";
 }

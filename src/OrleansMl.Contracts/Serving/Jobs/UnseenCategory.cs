@@ -17,7 +17,9 @@ public sealed record UnseenCategory
     [Id(2)]
     public required long Rows { get; init; }
 
-    /// <summary>Formats the category as the start of a sentence: <c>training never saw 'Z9' in 'code' (3 rows)</c>.</summary>
+    /// <summary>
+    /// Formats the category, its column and its row count as text, such as <c>training never saw 'Z9' in 'code' (3 rows)</c>.
+    /// </summary>
     public override string ToString() =>
         $"training never saw '{Value}' in '{Column}' ({Rows:N0} {(Rows == 1 ? "row" : "rows")})";
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>A silo's temporary share of a limit.</summary>
+/// <summary>A lease that gives one silo a share of a cluster-wide rate limit for a limited time.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitLease")]
 public sealed record LimitLease
@@ -14,16 +14,17 @@ public sealed record LimitLease
     public double Share { get; init; }
 
     /// <summary>
-    /// In a first lease, the number of seconds for which no silo has used the limit. The silo fills its token buckets for that time.
+    /// The number of seconds for which no silo has used the rate limit, set only in the first lease after an idle period. The silo
+    /// fills its token buckets with the tokens that would have accumulated while the limit was unused.
     /// </summary>
     [Id(2)]
     public double IdleSeconds { get; init; }
 
-    /// <summary>The lease's duration in seconds, measured from the request.</summary>
+    /// <summary>The lease's duration in seconds, measured from when the silo requested the lease.</summary>
     [Id(3)]
     public double Seconds { get; init; }
 
-    /// <summary>The response to the usage report, if one was sent.</summary>
+    /// <summary>The quota granted in response to the silo's usage report, or null if the silo sent no report.</summary>
     [Id(4)]
     public UsageGrant? Grant { get; init; }
 }

@@ -3,70 +3,84 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>
-/// The cluster-wide limits of an API key, or of a model across all its callers. An omitted value is unlimited; a policy without
-/// limits only counts usage. A request's row count is the length of its model's batch dimension, or 1 if there is none; its byte
-/// count is the size of its body.
+/// The cluster-wide rate limits and quotas of an API key, or of a model across all its callers. A limit that is omitted is not
+/// enforced. A policy that sets no limits only counts usage. For row limits, a request counts as the length of its batch dimension,
+/// or as one row if the model has no batch dimension. For byte limits, a request counts as the size of its body.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitPolicy")]
 public sealed record LimitPolicy
 {
-    /// <summary>Requests per second, above 0 and at most 1,000,000.</summary>
+    /// <summary>The maximum number of requests per second, above 0 and at most 1,000,000.</summary>
     [Id(0)]
     [Range(0, 1e6, Above = true)]
     public double? RequestsPerSecond { get; init; }
 
-    /// <summary>The burst size in requests, 1 to 10,000,000. Default: one second's worth, at least 1.</summary>
+    /// <summary>
+    /// The maximum number of requests in a burst, 1 to 10,000,000. The default is the number of requests allowed per second, but at
+    /// least 1.
+    /// </summary>
     [Id(1)]
     [Range(1, 1e7)]
     public double? RequestBurst { get; init; }
 
-    /// <summary>Prediction rows per second, above 0 and at most 1,000,000,000.</summary>
+    /// <summary>The maximum number of rows to predict per second, above 0 and at most 1,000,000,000.</summary>
     [Id(2)]
     [Range(0, 1e9, Above = true)]
     public double? RowsPerSecond { get; init; }
 
-    /// <summary>The burst size in rows, 1 to 1,000,000,000; a larger request is rejected with 400. Default: one second's worth, at least 1.</summary>
+    /// <summary>
+    /// The maximum number of rows in a burst, 1 to 1,000,000,000. A request with more rows than the burst size is rejected with HTTP
+    /// 400. The default is the number of rows allowed per second, but at least 1.
+    /// </summary>
     [Id(3)]
     [Range(1, 1e9)]
     public double? RowBurst { get; init; }
 
-    /// <summary>Request body bytes per second, above 0 and at most 1e12.</summary>
+    /// <summary>The maximum number of bytes per second in request bodies, above 0 and at most 1e12.</summary>
     [Id(4)]
     [Range(0, 1e12, Above = true)]
     public double? BytesPerSecond { get; init; }
 
-    /// <summary>The burst size in bytes, 1 to 1e12; a larger request is rejected with 413. Default: one second's worth, at least 1.</summary>
+    /// <summary>
+    /// The maximum number of bytes in a burst, 1 to 1e12. A request whose body exceeds the burst size is rejected with HTTP 413. The
+    /// default is the number of bytes allowed per second, but at least 1.
+    /// </summary>
     [Id(5)]
     [Range(1, 1e12)]
     public double? ByteBurst { get; init; }
 
-    /// <summary>The maximum number of concurrent requests, 1 to 1,000,000. Each silo gets a share of at least 1.</summary>
+    /// <summary>
+    /// The maximum number of concurrent requests, 1 to 1,000,000. The limit is divided among the silos, but each silo may run at
+    /// least one request.
+    /// </summary>
     [Id(6)]
     [Range(1, 1_000_000)]
     public int? ConcurrentRequests { get; init; }
 
-    /// <summary>Requests per calendar day (UTC), 0 to 1e15.</summary>
+    /// <summary>The maximum number of requests per calendar day (UTC), 0 to 1e15.</summary>
     [Id(7)]
     [Range(0, 1e15)]
     public long? RequestsPerDay { get; init; }
 
-    /// <summary>Requests per calendar month (UTC), 0 to 1e15.</summary>
+    /// <summary>The maximum number of requests per calendar month (UTC), 0 to 1e15.</summary>
     [Id(8)]
     [Range(0, 1e15)]
     public long? RequestsPerMonth { get; init; }
 
-    /// <summary>Rows per calendar day (UTC), 0 to 1e15.</summary>
+    /// <summary>The maximum number of rows to predict per calendar day (UTC), 0 to 1e15.</summary>
     [Id(9)]
     [Range(0, 1e15)]
     public long? RowsPerDay { get; init; }
 
-    /// <summary>Rows per calendar month (UTC), 0 to 1e15.</summary>
+    /// <summary>The maximum number of rows to predict per calendar month (UTC), 0 to 1e15.</summary>
     [Id(10)]
     [Range(0, 1e15)]
     public long? RowsPerMonth { get; init; }
 
-    /// <summary>Whether the key's requests are rejected first when the gateway is near capacity. Default false.</summary>
+    /// <summary>
+    /// Whether the API key's requests are rejected before other requests when the gateway is near capacity. Default false.
+    /// </summary>
     [Id(11)]
     public bool LowPriority { get; init; }
 

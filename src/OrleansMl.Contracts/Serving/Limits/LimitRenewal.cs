@@ -1,27 +1,30 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>A silo's request for its share of a limit.</summary>
+/// <summary>A silo's request to obtain or renew its share of a cluster-wide rate limit.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitRenewal")]
 public sealed record LimitRenewal
 {
-    /// <summary>The silo's process.</summary>
+    /// <summary>The ID of the silo's process.</summary>
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>The number of the silo's current lease; 0 if it has none.</summary>
+    /// <summary>The number of the silo's current lease, or 0 if the silo has no lease.</summary>
     [Id(1)]
     public long Held { get; init; }
 
-    /// <summary>The share of that lease, 0 to 1.</summary>
+    /// <summary>The fraction of the rate limit that the silo's current lease grants, 0 to 1.</summary>
     [Id(2)]
     public double Share { get; init; }
 
-    /// <summary>The silo's recent demand as a fraction of the whole limit: 0.5 is half, and more than 1 exceeds the cluster-wide limit.</summary>
+    /// <summary>
+    /// The silo's recent demand as a fraction of the cluster-wide rate limit. A demand above 1 means that this silo alone receives
+    /// more traffic than the cluster-wide limit allows.
+    /// </summary>
     [Id(3)]
     public double Demand { get; init; }
 
-    /// <summary>Whether the silo releases its share.</summary>
+    /// <summary>Whether the silo gives up its share of the rate limit.</summary>
     [Id(4)]
     public bool Release { get; init; }
 
@@ -33,7 +36,7 @@ public sealed record LimitRenewal
     [Id(6)]
     public long Revision { get; init; }
 
-    /// <summary>The usage report; null if it is deferred.</summary>
+    /// <summary>The silo's usage report, or null if the silo defers the report to a later renewal.</summary>
     [Id(7)]
     public UsageReport? Report { get; init; }
 }

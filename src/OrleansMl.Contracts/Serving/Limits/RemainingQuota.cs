@@ -2,22 +2,22 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The remaining quotas; null means unlimited.</summary>
+/// <summary>The remaining daily and monthly quotas of an API key or model. A quota that is null is unlimited.</summary>
 public sealed record RemainingQuota
 {
-    /// <summary>The remaining requests for the day.</summary>
+    /// <summary>The number of requests left in today's quota.</summary>
     public long? RequestsToday { get; init; }
 
-    /// <summary>The remaining rows for the day.</summary>
+    /// <summary>The number of rows left in today's quota.</summary>
     public long? RowsToday { get; init; }
 
-    /// <summary>The remaining requests for the month.</summary>
+    /// <summary>The number of requests left in this month's quota.</summary>
     public long? RequestsThisMonth { get; init; }
 
-    /// <summary>The remaining rows for the month.</summary>
+    /// <summary>The number of rows left in this month's quota.</summary>
     public long? RowsThisMonth { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator RemainingQuota?(QuotaRest? value) =>
         value is null
@@ -30,7 +30,7 @@ public sealed record RemainingQuota
                 RowsThisMonth = value.RowsThisMonth,
             };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts to the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator QuotaRest?(RemainingQuota? value) =>
         value is null

@@ -2,34 +2,37 @@ using System.ComponentModel;
 
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The HTTP response with the usage of a key or model. The counts are reported by silos and lag by up to the flush interval.</summary>
+/// <summary>
+/// The HTTP response with the usage of an API key or model. Silos report usage periodically, so the counts lag by up to
+/// <c>Limits:FlushSeconds</c> (10 seconds by default).
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UsageAnswer
 {
-    /// <summary>The key's id or the model's name.</summary>
+    /// <summary>The ID of the API key, or the name of the model, whose usage is reported.</summary>
     public required string Subject { get; init; }
 
-    /// <summary>The subject's limits; null if there are none.</summary>
+    /// <summary>The limits of the API key or model, or null if it has no limits.</summary>
     public LimitPolicy? Limits { get; init; }
 
     /// <summary>Whether the limits are the cluster's default.</summary>
     public bool IsDefault { get; init; }
 
-    /// <summary>The day (UTC) of <see cref="Today"/>.</summary>
+    /// <summary>The date (UTC) that the counts in <see cref="Today"/> cover.</summary>
     public required DateOnly Day { get; init; }
 
     /// <summary>The day's counts.</summary>
     public required UsageCounts Today { get; init; }
 
-    /// <summary>The counts for the month that contains the day.</summary>
+    /// <summary>The usage counts for the calendar month that contains <see cref="Day"/>.</summary>
     public required UsageCounts Month { get; init; }
 
-    /// <summary>The requests that silos have reserved but not reported as used.</summary>
+    /// <summary>The number of requests that silos have reserved from the quota but not yet reported as used.</summary>
     public long ReservedRequests { get; init; }
 
-    /// <summary>The rows that silos have reserved but not reported as used.</summary>
+    /// <summary>The number of rows that silos have reserved from the quota but not yet reported as used.</summary>
     public long ReservedRows { get; init; }
 
-    /// <summary>The quotas that are neither used nor reserved; a null member is unlimited.</summary>
+    /// <summary>The amount of each quota that is neither used nor reserved by a silo. A quota that is null is unlimited.</summary>
     public required QuotaRest Remaining { get; init; }
 }

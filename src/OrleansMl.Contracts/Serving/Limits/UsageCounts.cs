@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The usage in a day or month.</summary>
+/// <summary>The usage counts of an API key or model for one day or month.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageCounts")]
 public sealed record UsageCounts
@@ -21,11 +21,13 @@ public sealed record UsageCounts
     [Id(3)]
     public long Refused { get; init; }
 
-    /// <summary>The request quota that silos had reserved when they failed. This quota counts as used.</summary>
+    /// <summary>
+    /// The amount of request quota that was lost because silos failed while they had it reserved. Lost quota counts as used.
+    /// </summary>
     [Id(4)]
     public long LostRequests { get; init; }
 
-    /// <summary>The row quota that silos had reserved when they failed.</summary>
+    /// <summary>The amount of row quota that was lost because silos failed while they had it reserved.</summary>
     [Id(5)]
     public long LostRows { get; init; }
 }

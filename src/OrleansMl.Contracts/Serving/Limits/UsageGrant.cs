@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The portion of a key's quotas that a silo may admit.</summary>
+/// <summary>The portion of an API key's daily and monthly quotas that is reserved for one silo to use.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageGrant")]
 public sealed record UsageGrant
@@ -9,27 +9,33 @@ public sealed record UsageGrant
     [Id(0)]
     public required DateOnly Day { get; init; }
 
-    /// <summary>The number of additional requests granted; 0 if none remain.</summary>
+    /// <summary>The number of additional requests that the silo may admit, or 0 if no request quota remains.</summary>
     [Id(1)]
     public long Requests { get; init; }
 
-    /// <summary>The number of additional rows granted; 0 if none remain.</summary>
+    /// <summary>The number of additional rows that the silo may admit, or 0 if no row quota remains.</summary>
     [Id(2)]
     public long Rows { get; init; }
 
-    /// <summary>The seconds until the exhausted quota resets; 0 if none is exhausted.</summary>
+    /// <summary>The number of seconds until the exhausted quota resets, or 0 if no quota is exhausted.</summary>
     [Id(3)]
     public double ExhaustedSeconds { get; init; }
 
-    /// <summary>The exhausted quota, such as <c>requestsPerDay</c>; empty if there is none.</summary>
+    /// <summary>The name of the exhausted quota, such as <c>requestsPerDay</c>, or an empty string if no quota is exhausted.</summary>
     [Id(4)]
     public string Exhausted { get; init; } = "";
 
-    /// <summary>The day's requests that are neither used nor reserved; null if unlimited.</summary>
+    /// <summary>
+    /// The number of requests in the daily quota that are neither used nor reserved by a silo, or null if there is no daily request
+    /// quota.
+    /// </summary>
     [Id(5)]
     public long? DayRequestsLeft { get; init; }
 
-    /// <summary>The month's requests that are neither used nor reserved; null if unlimited.</summary>
+    /// <summary>
+    /// The number of requests in the monthly quota that are neither used nor reserved by a silo, or null if there is no monthly
+    /// request quota.
+    /// </summary>
     [Id(6)]
     public long? MonthRequestsLeft { get; init; }
 }

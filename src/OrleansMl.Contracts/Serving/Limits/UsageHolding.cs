@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>One silo's reservation of a key's quotas, and its last report.</summary>
+/// <summary>The quota that one silo has reserved from an API key's quotas, with details of the silo's last usage report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageHolding")]
 public sealed record UsageHolding
 {
-    /// <summary>The silo's process.</summary>
+    /// <summary>The ID of the silo's process.</summary>
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>The number of the silo's last report; a repeated report has no effect.</summary>
+    /// <summary>The sequence number of the silo's last usage report. A usage report that is sent again is not counted twice.</summary>
     [Id(1)]
     public required long Number { get; init; }
 
@@ -17,15 +17,18 @@ public sealed record UsageHolding
     [Id(2)]
     public required DateOnly Day { get; init; }
 
-    /// <summary>The requests reserved but not reported as used.</summary>
+    /// <summary>The number of requests that the silo has reserved from the quota but not yet reported as used.</summary>
     [Id(3)]
     public long Requests { get; init; }
 
-    /// <summary>The rows reserved but not reported as used.</summary>
+    /// <summary>The number of rows that the silo has reserved from the quota but not yet reported as used.</summary>
     [Id(4)]
     public long Rows { get; init; }
 
-    /// <summary>The grant for the last report, returned again if the report is repeated.</summary>
+    /// <summary>
+    /// The quota granted in response to the silo's last usage report. The same grant is returned if the silo sends its last report
+    /// again.
+    /// </summary>
     [Id(5)]
     public required UsageGrant Grant { get; init; }
 
@@ -33,7 +36,7 @@ public sealed record UsageHolding
     [Id(6)]
     public required DateTimeOffset SeenAt { get; init; }
 
-    /// <summary>Whether the silo released its share of the rate limits with that report.</summary>
+    /// <summary>Whether the silo released its share of the rate limits when it sent its last usage report.</summary>
     [Id(7)]
     public bool IsReleased { get; init; }
 }

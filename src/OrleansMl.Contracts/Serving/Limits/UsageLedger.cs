@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The usage of a key or model in the current day and month, and the silos' reservations.</summary>
+/// <summary>The usage of an API key or model in the current day and month, together with the quota that silos have reserved.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageLedger")]
 public sealed record UsageLedger
 {
-    /// <summary>The day (UTC) of <see cref="Today"/>.</summary>
+    /// <summary>The date (UTC) that the counts in <see cref="Today"/> cover.</summary>
     [Id(0)]
     public DateOnly Day { get; init; }
 
@@ -13,15 +13,15 @@ public sealed record UsageLedger
     [Id(1)]
     public UsageCounts Today { get; init; } = new();
 
-    /// <summary>The counts for the month that contains the day.</summary>
+    /// <summary>The usage counts for the calendar month that contains <see cref="Day"/>.</summary>
     [Id(2)]
     public UsageCounts Month { get; init; } = new();
 
-    /// <summary>The silos' reservations.</summary>
+    /// <summary>The quota that each silo has reserved.</summary>
     [Id(3)]
     public IReadOnlyList<UsageHolding> Holdings { get; init; } = [];
 
-    /// <summary>The latest reported policy revision.</summary>
+    /// <summary>The latest revision of the limit policy that a silo has reported.</summary>
     [Id(4)]
     public long Revision { get; init; }
 

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Serving.Limits;
 [Alias("oml.UsageReport")]
 public sealed record UsageReport
 {
-    /// <summary>The silo's process.</summary>
+    /// <summary>The ID of the silo's process.</summary>
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>The report's sequence number; a retried report keeps its number.</summary>
+    /// <summary>The report's sequence number, which stays the same when the report is retried.</summary>
     [Id(1)]
     public required long Number { get; init; }
 
@@ -21,19 +21,19 @@ public sealed record UsageReport
     [Id(3)]
     public required UsageCounts Used { get; init; }
 
-    /// <summary>The number of reserved requests that the silo returns.</summary>
+    /// <summary>The number of requests that the silo had reserved from the quota and now returns unused.</summary>
     [Id(4)]
     public long ReturnedRequests { get; init; }
 
-    /// <summary>The number of reserved rows that the silo returns.</summary>
+    /// <summary>The number of rows that the silo had reserved from the quota and now returns unused.</summary>
     [Id(5)]
     public long ReturnedRows { get; init; }
 
-    /// <summary>The number of requests to reserve, based on the silo's expected demand.</summary>
+    /// <summary>The number of requests that the silo wants to reserve from the quota, based on its expected demand.</summary>
     [Id(6)]
     public long WantedRequests { get; init; }
 
-    /// <summary>The number of rows to reserve.</summary>
+    /// <summary>The number of rows that the silo wants to reserve from the quota.</summary>
     [Id(7)]
     public long WantedRows { get; init; }
 

@@ -21,7 +21,10 @@ public sealed record BatchScheduleSnapshot
     [Id(3)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The next firing times in order, including jitter; empty while the schedule is paused or after it has ended.</summary>
+    /// <summary>
+    /// The next times at which the schedule will start a job, in order and including jitter. The list is empty while the schedule is
+    /// paused and after the schedule has ended.
+    /// </summary>
     [Id(4)]
     public IReadOnlyList<DateTimeOffset> Next { get; init; } = [];
 
@@ -29,11 +32,11 @@ public sealed record BatchScheduleSnapshot
     [Id(5)]
     public string? Job { get; init; }
 
-    /// <summary>The firing that is in progress or waiting.</summary>
+    /// <summary>The firing (scheduled job start) that is in progress or waiting for an earlier job to end.</summary>
     [Id(6)]
     public ScheduleFiring? Pending { get; init; }
 
-    /// <summary>The firing history, newest first.</summary>
+    /// <summary>The history of the schedule's firings (scheduled job starts), newest first.</summary>
     [Id(7)]
     public IReadOnlyList<ScheduleFiring> Firings { get; init; } = [];
 }

@@ -7,7 +7,10 @@ namespace OrleansMl.Contracts.Serving.Schedules;
 [Alias("oml.BatchScheduleSpec")]
 public sealed record BatchScheduleSpec
 {
-    /// <summary>Five fields (minute, hour, day of month, month, day of week) or a macro such as <c>@daily</c>; at most 100 characters.</summary>
+    /// <summary>
+    /// The cron expression, at most 100 characters long. A cron expression has five fields (minute, hour, day of month, month, day of
+    /// week) or is a macro such as <c>@daily</c>.
+    /// </summary>
     [Id(0)]
     public required string Cron { get; init; }
 
@@ -15,38 +18,53 @@ public sealed record BatchScheduleSpec
     [Id(1)]
     public string TimeZone { get; init; } = "UTC";
 
-    /// <summary>The scoring request. Its model and dataset names are resolved to versions each time the schedule fires.</summary>
+    /// <summary>
+    /// The scoring request that the schedule submits. The model and dataset names in the request are resolved to versions each time
+    /// the schedule fires.
+    /// </summary>
     [Id(2)]
     public required BatchAsk Batch { get; init; }
 
-    /// <summary>How a firing is handled while an earlier firing's job has not ended. By default, the new firing is skipped.</summary>
+    /// <summary>
+    /// What happens when the schedule fires while its previous job has not ended. By default, the schedule starts no new job while
+    /// its previous job has not ended.
+    /// </summary>
     [Id(3)]
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>How missed firings are handled. By default, only the most recent missed firing submits a job.</summary>
+    /// <summary>
+    /// What happens when the schedule has missed one or more scheduled times. By default, the schedule submits a job only for the
+    /// most recent missed time.
+    /// </summary>
     [Id(4)]
     public MisfirePolicy Misfire { get; init; }
 
-    /// <summary>How late a firing may be before it counts as missed, 1 minute to 30 days. Default 5 minutes.</summary>
+    /// <summary>
+    /// How late a scheduled job may start before its scheduled time counts as missed, 1 minute to 30 days. Default 5 minutes.
+    /// </summary>
     [Id(5)]
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The maximum delay added to each firing. The actual delay is derived from a hash of the schedule's name and the scheduled time. The maximum must be less than the shortest
-    /// interval between firings, and between 0 and 1 hour. Default 0.
+    /// The maximum delay added to each scheduled time. The actual jitter is derived from a hash of the schedule's name and the
+    /// scheduled time. The maximum jitter must be between 0 and 1 hour, and less than the shortest interval between scheduled times.
+    /// Default 0.
     /// </summary>
     [Id(6)]
     public TimeSpan Jitter { get; init; }
 
-    /// <summary>The earliest time at which a firing can be due; null for no bound.</summary>
+    /// <summary>The earliest time at which the schedule can fire, or null if the schedule has no start time.</summary>
     [Id(7)]
     public DateTimeOffset? From { get; init; }
 
-    /// <summary>The latest time at which a firing can be due; null for no bound.</summary>
+    /// <summary>The latest time at which the schedule can fire, or null if the schedule has no end time.</summary>
     [Id(8)]
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>Whether the schedule is paused. A paused schedule does not fire, and the skipped times do not count as missed.</summary>
+    /// <summary>
+    /// Whether the schedule is paused. A paused schedule starts no jobs, and scheduled times that pass during the pause do not count
+    /// as missed.
+    /// </summary>
     [Id(9)]
     public bool Paused { get; init; }
 

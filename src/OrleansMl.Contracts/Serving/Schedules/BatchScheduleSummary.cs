@@ -2,7 +2,9 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>The catalogue's summary of a schedule for lists, serialized as JSON with <see cref="ContractsJson"/>.</summary>
+/// <summary>
+/// The summary of a schedule that appears in schedule lists. The summary is serialized as JSON with <see cref="ContractsJson"/>.
+/// </summary>
 public sealed record BatchScheduleSummary
 {
     /// <summary>The schedule's name.</summary>
@@ -20,10 +22,10 @@ public sealed record BatchScheduleSummary
     /// <summary>Whether the schedule is paused.</summary>
     public bool Paused { get; init; }
 
-    /// <summary>The latest firing.</summary>
+    /// <summary>The schedule's latest firing (scheduled job start).</summary>
     public ScheduleFiring? LastFiring { get; init; }
 
-    /// <summary>The next firing time, including jitter; null if there is none.</summary>
+    /// <summary>The next time at which the schedule will fire, including jitter, or null if the schedule will not fire.</summary>
     public DateTimeOffset? Next { get; init; }
 
     /// <summary>When the schedule was created.</summary>

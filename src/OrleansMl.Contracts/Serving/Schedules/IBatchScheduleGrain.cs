@@ -2,16 +2,27 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>A schedule, keyed by name. Submits one scoring job for each time that matches its cron expression.</summary>
+/// <summary>
+/// Manages a schedule that submits one scoring job at each time that matches its cron expression. The grain's key is the schedule's
+/// name.
+/// </summary>
 [Alias("oml.IBatchScheduleGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Schedule)]
 public interface IBatchScheduleGrain : IGrainWithStringKey
 {
-    /// <summary>Creates or replaces the schedule. The change is stored durably before the call returns. Setting the same spec again has no effect.</summary>
-    /// <param name="spec">The schedule's spec. Changed times apply from now on; past times are not backfilled.</param>
-    /// <param name="expected">If given, the required current revision; 0 requires that the schedule does not exist.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <summary>
+    /// Creates or replaces the schedule. The change is stored durably before the call returns. Setting the same spec again has no
+    /// effect.
+    /// </summary>
+    /// <param name="spec">
+    /// The schedule's spec. A change to the scheduled times applies only to the future, so no jobs are submitted for past times.
+    /// </param>
+    /// <param name="expected">
+    /// The revision that the schedule must currently have, or null to skip the check. An expected revision of 0 requires that the
+    /// schedule does not exist yet.
+    /// </param>
+    /// <param name="cancellationToken">Cancels waiting for the call's result.</param>
     /// <exception cref="InvalidInputException">The spec is invalid.</exception>
     /// <exception cref="ConflictException">The schedule does not have the expected revision.</exception>
     /// <exception cref="OverloadedException">There are too many schedules.</exception>
@@ -27,20 +38,28 @@ public interface IBatchScheduleGrain : IGrainWithStringKey
     [Alias("Get")]
     Task<BatchScheduleSnapshot?> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Pauses or resumes the schedule. Firings that were due during the pause are not backfilled.</summary>
+    /// <summary>Pauses or resumes the schedule. Jobs that were due while the schedule was paused are not submitted later.</summary>
     /// <exception cref="NotFoundException">No such schedule.</exception>
     [Alias("Pause")]
     Task<BatchScheduleSnapshot> PauseAsync(bool paused, CancellationToken cancellationToken);
 
-    /// <summary>Fires the schedule now, regardless of its cron expression and even if it is paused. The overlap policy applies.</summary>
-    /// <param name="commandId">An idempotency key: the same ID returns the same firing while that firing is in the history.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <summary>
+    /// Fires the schedule now, regardless of its cron expression and even if it is paused. If the schedule's previous job has not
+    /// ended, the schedule's overlap policy decides what happens.
+    /// </summary>
+    /// <param name="commandId">
+    /// An idempotency key chosen by the caller. Repeating a call with the same key returns the original result, as long as that
+    /// result is still in the schedule's history.
+    /// </param>
+    /// <param name="cancellationToken">Cancels waiting for the call's result.</param>
     /// <exception cref="NotFoundException">No such schedule.</exception>
-    /// <exception cref="UnavailableException">An earlier firing's job has not been submitted yet.</exception>
+    /// <exception cref="UnavailableException">The schedule fired earlier and has not yet submitted that job.</exception>
     [Alias("Run")]
     Task<ScheduleFiring> RunAsync(string commandId, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the schedule; its jobs continue. Has no effect if the schedule does not exist.</summary>
+    /// <summary>
+    /// Deletes the schedule without stopping the jobs that it has submitted. The call has no effect if the schedule does not exist.
+    /// </summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 }

@@ -1,14 +1,18 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>How missed firings are handled.</summary>
+/// <summary>What a schedule does after it has missed one or more scheduled times.</summary>
 public enum MisfirePolicy
 {
-    /// <summary>Only the latest missed firing submits a job.</summary>
+    /// <summary>The schedule submits a job only for the latest missed time.</summary>
     FireOnce = 0,
 
-    /// <summary>No missed firing submits a job.</summary>
+    /// <summary>The schedule submits no job for a missed time.</summary>
     Skip = 1,
 
-    /// <summary>Every firing that is at most <see cref="BatchScheduleSpec.MisfireAfter"/> late submits a job, in order. If all firings are later than that, only the most recent one submits a job.</summary>
+    /// <summary>
+    /// The schedule submits a job, in order, for every scheduled time that is overdue by at most
+    /// <see cref="BatchScheduleSpec.MisfireAfter"/>. If every missed time is overdue by more than
+    /// <see cref="BatchScheduleSpec.MisfireAfter"/>, the schedule submits a job only for the most recent time.
+    /// </summary>
     FireAll = 2,
 }

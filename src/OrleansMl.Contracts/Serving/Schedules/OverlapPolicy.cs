@@ -1,14 +1,17 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>How a firing is handled while an earlier firing's job has not ended.</summary>
+/// <summary>What a schedule does when it fires while its previous job has not ended.</summary>
 public enum OverlapPolicy
 {
-    /// <summary>The firing submits no job.</summary>
+    /// <summary>The schedule skips the new job.</summary>
     Skip = 0,
 
-    /// <summary>The firing waits for the earlier job to end. Further firings are skipped while it waits.</summary>
+    /// <summary>
+    /// The new job waits for the schedule's previous job to end. While one job is waiting, the schedule skips any further jobs that
+    /// become due.
+    /// </summary>
     Queue = 1,
 
-    /// <summary>The earlier job is cancelled.</summary>
+    /// <summary>The schedule cancels its previous job and starts the new job.</summary>
     Cancel = 2,
 }

@@ -3,12 +3,16 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>An entry in a schedule's history. It describes either one firing (a scheduled start) or a series of missed firings.</summary>
+/// <summary>
+/// An entry in a schedule's history, which describes either one firing (a scheduled job start) or a series of missed firings.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ScheduleFiring")]
 public sealed record ScheduleFiring
 {
-    /// <summary>The scheduled time, without jitter. For a series of missed firings, this is the time of the first one.</summary>
+    /// <summary>
+    /// The scheduled time, without jitter. For an entry that covers several missed times, <c>Due</c> is the first missed time.
+    /// </summary>
     [Id(0)]
     public required DateTimeOffset Due { get; init; }
 
@@ -20,23 +24,29 @@ public sealed record ScheduleFiring
     [Id(2)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>The job's ID, derived from the schedule's name and <see cref="Due"/>; null if the firing has no job.</summary>
+    /// <summary>
+    /// The ID of the submitted job, or null if the entry has no job. The job's ID is derived from the schedule's name and
+    /// <see cref="Due"/>.
+    /// </summary>
     [Id(3)]
     public string? Job { get; init; }
 
-    /// <summary>The number of firings that this entry represents. It is 1, except for a series of missed firings, which are counted up to 10,000.</summary>
+    /// <summary>
+    /// The number of scheduled times that this history entry covers. The count is 1 unless the entry covers a series of missed times,
+    /// which are counted up to 10,000.
+    /// </summary>
     [Id(4)]
     public int Count { get; init; } = 1;
 
-    /// <summary>The scheduled time of the last firing in a series of missed firings; null if the entry describes one firing.</summary>
+    /// <summary>The last scheduled time in a series of missed times, or null if the entry covers only one scheduled time.</summary>
     [Id(5)]
     public DateTimeOffset? Last { get; init; }
 
-    /// <summary>The reason why the firing failed or was blocked.</summary>
+    /// <summary>The reason why the scheduled job could not be submitted or was skipped.</summary>
     [Id(6)]
     public string? Error { get; init; }
 
-    /// <summary>Whether the firing was triggered manually instead of by the cron expression.</summary>
+    /// <summary>Whether the schedule was fired manually instead of by its cron expression.</summary>
     [JsonIgnore]
     public bool IsManual
     {
@@ -44,7 +54,7 @@ public sealed record ScheduleFiring
         init => ByHand = value;
     }
 
-    /// <summary>Whether the firing was triggered manually instead of by the cron expression.</summary>
+    /// <summary>Whether the schedule was fired manually instead of by its cron expression.</summary>
     [Id(7)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool ByHand { get; init; }
@@ -53,11 +63,11 @@ public sealed record ScheduleFiring
     [Id(8)]
     public int Tries { get; init; }
 
-    /// <summary>The earlier job that this firing cancels.</summary>
+    /// <summary>The schedule's previous job, which is cancelled so that the new job can start.</summary>
     [Id(9)]
     public string? Cancels { get; init; }
 
-    /// <summary>The trigger, if it is not a scheduled time, such as <c>data/parcels@3</c>.</summary>
+    /// <summary>The trigger that started the run, such as <c>data/parcels@3</c>, if the trigger was not a scheduled time.</summary>
     [Id(10)]
     public string? Cause { get; init; }
 
@@ -65,7 +75,9 @@ public sealed record ScheduleFiring
     [Id(11)]
     public string? Ask { get; init; }
 
-    /// <summary>Whether the flow run succeeded; null until the run has finished. If the run failed, <see cref="Error"/> gives the reason.</summary>
+    /// <summary>
+    /// Whether the flow run succeeded, or null until the run has finished. If the run failed, <see cref="Error"/> gives the reason.
+    /// </summary>
     [Id(12)]
     public bool? Succeeded { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The statistics of a version in an experiment.</summary>
+/// <summary>The request and outcome statistics of one model version in a traffic experiment, such as an A/B test.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ArmStatistics")]
 public sealed record ArmStatistics
@@ -17,7 +17,7 @@ public sealed record ArmStatistics
     [Id(2)]
     public long Errors { get; init; }
 
-    /// <summary>The mean latency of successful requests in seconds; null if there are none.</summary>
+    /// <summary>The mean latency of successful requests in seconds, or null if no request succeeded.</summary>
     [Id(3)]
     public double? MeanSeconds { get; init; }
 
@@ -37,11 +37,13 @@ public sealed record ArmStatistics
     [Id(7)]
     public long Outcomes { get; init; }
 
-    /// <summary>The mean outcome; null if there are none.</summary>
+    /// <summary>The mean of the outcomes reported for the version's predictions, or null if no outcome was reported.</summary>
     [Id(8)]
     public double? MeanOutcome { get; init; }
 
-    /// <summary>For a bandit, the probability that this version has the highest mean outcome, accurate to 1%.</summary>
+    /// <summary>
+    /// Under a multi-armed bandit policy, the probability that this version has the highest mean outcome, accurate to 1%.
+    /// </summary>
     [Id(9)]
     public double? BestProbability { get; init; }
 }

@@ -26,8 +26,8 @@ public sealed record ArmTally
     public double SquaredSeconds { get; init; }
 
     /// <summary>
-    /// The latency histogram of successful requests. Bucket i covers 2^(i/4) to 2^((i+1)/4) microseconds; the first and last buckets are
-    /// open-ended. Empty if there are no requests.
+    /// The latency histogram of successful requests. Histogram bucket i covers latencies from 2^(i/4) to 2^((i+1)/4) microseconds,
+    /// except that the first and last buckets are open-ended. The histogram is empty if there are no requests.
     /// </summary>
     [Id(5)]
     public IReadOnlyList<long> Latencies { get; init; } = [];

@@ -3,20 +3,24 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Thompson sampling: for each request, a mean outcome is drawn from each version's posterior, and the version with the highest draw
-/// serves the request. Binary outcomes have a Beta prior, numeric outcomes a normal-inverse-gamma prior.
+/// The settings of a multi-armed bandit that routes requests among model versions by Thompson sampling. For each request, the bandit
+/// draws a mean outcome from each version's posterior, and the version with the highest draw serves the request. Binary outcomes have
+/// a Beta prior, and numeric outcomes have a normal-inverse-gamma prior.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BanditPolicy")]
 public sealed record BanditPolicy
 {
-    /// <summary>The versions: numbers, aliases, or <c>latest</c>.</summary>
+    /// <summary>The model versions that compete for traffic, each given as a version number, an alias or <c>latest</c>.</summary>
     /// <value>2 to 32.</value>
     [Id(0)]
     public required IReadOnlyList<string> Versions { get; init; }
 
-    /// <summary>The minimum fraction of requests for each version regardless of its outcomes, so that a version that was unlucky or has improved can recover.</summary>
-    /// <value>The default is 0.01; from 0 to the inverse of the number of versions.</value>
+    /// <summary>
+    /// The minimum fraction of requests that each version receives, regardless of its outcomes. The minimum share lets a version
+    /// regain traffic if its early outcomes were unlucky or it has since improved.
+    /// </summary>
+    /// <value>The default is 0.01; from 0 to 1 divided by the number of versions.</value>
     [Id(1)]
     public double MinShare { get; init; } = 0.01;
 
@@ -44,7 +48,10 @@ public sealed record BanditPolicy
     [Range(0, 1e150, Above = true)]
     public double PriorDeviation { get; init; } = 1;
 
-    /// <summary>For numeric outcomes, the weight of the prior mean and standard deviation, as a number of outcomes.</summary>
+    /// <summary>
+    /// For numeric outcomes, the weight of the prior mean and standard deviation, expressed as an equivalent number of observed
+    /// outcomes.
+    /// </summary>
     /// <value>The default is 1; above 0.</value>
     [Id(6)]
     [Range(0, 1e9, Above = true)]

@@ -5,10 +5,12 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.CanaryAction")]
 public enum CanaryAction
 {
-    /// <summary>Advance to the next step now; after the last step, equivalent to <see cref="Promote"/>.</summary>
+    /// <summary>
+    /// Advance the canary to its next traffic step now. On the last step, advancing has the same effect as <see cref="Promote"/>.
+    /// </summary>
     Advance = 0,
 
-    /// <summary>Move the alias to the new version now.</summary>
+    /// <summary>Promote the new version now by moving the alias, such as <c>champion</c>, to it.</summary>
     Promote = 1,
 
     /// <summary>Route all requests back to the old version now.</summary>

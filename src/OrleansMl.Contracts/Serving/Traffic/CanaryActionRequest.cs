@@ -9,6 +9,6 @@ public sealed record CanaryActionRequest
     /// <summary>The reason for the action.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>An idempotency key chosen by the caller; a repeated request has no effect.</summary>
+    /// <summary>An idempotency key chosen by the caller. Repeating a request with the same key has no further effect.</summary>
     public string? CommandId { get; init; }
 }

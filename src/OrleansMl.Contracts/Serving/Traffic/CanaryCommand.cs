@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.CanaryCommand")]
 public sealed record CanaryCommand
 {
-    /// <summary>An idempotency key chosen by the caller; a repeated command has no effect.</summary>
+    /// <summary>An idempotency key chosen by the caller. Repeating a command with the same key has no further effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 

@@ -8,16 +8,21 @@ public enum CanaryPhase
     /// <summary>The new version's traffic share is increasing in steps.</summary>
     Running = 0,
 
-    /// <summary>The last step is complete, and the alias is about to move to the new version.</summary>
+    /// <summary>The canary's last step is complete, and the alias (such as <c>champion</c>) is about to move to the new version.</summary>
     Promoting = 1,
 
-    /// <summary>The new version has the alias and is still being monitored.</summary>
+    /// <summary>
+    /// The alias (such as <c>champion</c>) now points to the new version, which is still monitored and can be rolled back.
+    /// </summary>
     Watching = 2,
 
-    /// <summary>The new version has the alias, and the promotion is final.</summary>
+    /// <summary>The alias (such as <c>champion</c>) now points to the new version, and the promotion is final.</summary>
     Promoted = 3,
 
-    /// <summary>The new version breached a threshold after its promotion. The alias is about to move back to the old version.</summary>
+    /// <summary>
+    /// The new version breached a threshold after its promotion, so the alias (such as <c>champion</c>) is about to move back to the
+    /// old version.
+    /// </summary>
     RollingBack = 4,
 
     /// <summary>The old version serves all requests again.</summary>

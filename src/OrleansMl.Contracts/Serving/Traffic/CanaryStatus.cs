@@ -17,7 +17,9 @@ public sealed record CanaryStatus
     [Id(2)]
     public required int Candidate { get; init; }
 
-    /// <summary>The zero-based index of the current step. After a promotion, the value equals the number of steps.</summary>
+    /// <summary>
+    /// The zero-based index of the current step. After the canary is promoted, the step index equals the number of steps.
+    /// </summary>
     [Id(3)]
     public required int Step { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The result of reporting outcomes. All changes are durable.</summary>
+/// <summary>The result of reporting the outcomes of predictions, returned after all changes are stored durably.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeedbackResult")]
 public sealed record FeedbackResult
@@ -9,7 +9,7 @@ public sealed record FeedbackResult
     [Id(0)]
     public int Counted { get; init; }
 
-    /// <summary>The number of outcomes whose IDs were already counted.</summary>
+    /// <summary>The number of outcomes that were ignored because an outcome with the same ID was already counted.</summary>
     [Id(1)]
     public int Repeated { get; init; }
 
@@ -17,7 +17,10 @@ public sealed record FeedbackResult
     [Id(2)]
     public int Late { get; init; }
 
-    /// <summary>The result of joining ground truth with predictions; null if there was none or the model's quality is not monitored.</summary>
+    /// <summary>
+    /// The result of joining the reported ground truth with stored predictions. The join result is null if no ground truth was
+    /// reported or the model's quality is not monitored.
+    /// </summary>
     [Id(3)]
     public JoinResult? Quality { get; init; }
 }

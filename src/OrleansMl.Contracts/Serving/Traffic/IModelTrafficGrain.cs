@@ -2,27 +2,37 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The traffic state of a model, keyed by the model's name: request counters, outcomes and the canary.</summary>
+/// <summary>
+/// Manages a model's traffic state: its request counters, the reported outcomes of its predictions and its canary rollout. The
+/// grain's key is the model's name.
+/// </summary>
 [Alias("oml.IModelTrafficGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]
 public interface IModelTrafficGrain : IGrainWithStringKey
 {
-    /// <summary>Returns the state of the current experiment and the decision history.</summary>
+    /// <summary>
+    /// Returns the state of the model's current traffic experiment and the history of traffic decisions, such as canary promotions.
+    /// </summary>
     [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Get")]
     Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the routing state for silos; null if the policy has no traffic section.</summary>
+    /// <summary>
+    /// Returns the state that silos need to route the model's requests, or null if the serving policy has no <c>traffic</c> section.
+    /// </summary>
     [Alias("GetRouting")]
     Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
 
-    /// <summary>Adds a silo's counters, once per source and sequence number; durable on return. Counters of a finished experiment or step are ignored.</summary>
+    /// <summary>
+    /// Adds a silo's request counters to the totals and stores them durably before returning. A report is counted only once per
+    /// reporting process and sequence number. Counters that belong to a finished traffic experiment or canary step are ignored.
+    /// </summary>
     [Alias("Report")]
     Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
 
-    /// <summary>Counts outcomes, deduplicated by ID; durable on return.</summary>
-    /// <exception cref="InvalidInputException">An outcome is invalid; none were counted.</exception>
+    /// <summary>Records the reported outcomes of predictions, deduplicated by ID, and stores them durably before returning.</summary>
+    /// <exception cref="InvalidInputException">At least one outcome is invalid, so no outcome in the request was counted.</exception>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="ConflictException">The model's policy has no traffic section.</exception>
     [ClientAccess(Permission.Predict, ClientScope.Key, OwnerOnly = true)]
@@ -32,11 +42,15 @@ public interface IModelTrafficGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Compares two versions of the current experiment with significance tests.</summary>
-    /// <param name="baseline">The baseline version; null for the canary's old version, or else the lowest version number.</param>
-    /// <param name="candidate">The candidate version; null for the canary's new version, or else the highest version number.</param>
+    /// <summary>Compares two model versions in the current traffic experiment with significance tests.</summary>
+    /// <param name="baseline">
+    /// The baseline version. Null selects the canary's old version, or the lowest version number if there is no canary.
+    /// </param>
+    /// <param name="candidate">
+    /// The candidate version. Null selects the canary's new version, or the highest version number if there is no canary.
+    /// </param>
     /// <param name="confidence">The confidence level, 0.5 to 0.9999.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels waiting for the call's result.</param>
     /// <exception cref="NotFoundException">One of the versions has no requests and no outcomes.</exception>
     [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Compare")]
@@ -47,7 +61,7 @@ public interface IModelTrafficGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Performs a manual action on the canary; durable on return.</summary>
+    /// <summary>Advances, promotes or rolls back the canary manually, and stores the change durably before returning.</summary>
     /// <exception cref="ConflictException">There is no canary, or it has ended.</exception>
     [ClientAccess(Permission.Operate, ClientScope.Key, Action = "model.canary")]
     [Alias("Command")]

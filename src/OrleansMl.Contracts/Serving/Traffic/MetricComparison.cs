@@ -5,19 +5,19 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.MetricComparison")]
 public sealed record MetricComparison
 {
-    /// <summary><c>error_rate</c>, <c>latency_seconds</c> or <c>outcome</c>.</summary>
+    /// <summary>The name of the compared metric: <c>error_rate</c>, <c>latency_seconds</c> or <c>outcome</c>.</summary>
     [Id(0)]
     public required string Metric { get; init; }
 
-    /// <summary>The test: <c>two-proportion z</c> or <c>Welch t</c>.</summary>
+    /// <summary>The significance test that was used: <c>two-proportion z</c> or <c>Welch t</c>.</summary>
     [Id(1)]
     public required string Test { get; init; }
 
-    /// <summary>Observations of the baseline.</summary>
+    /// <summary>The number of observations for the baseline version.</summary>
     [Id(2)]
     public required long BaselineCount { get; init; }
 
-    /// <summary>Observations of the candidate.</summary>
+    /// <summary>The number of observations for the candidate version.</summary>
     [Id(3)]
     public required long CandidateCount { get; init; }
 
@@ -33,11 +33,11 @@ public sealed record MetricComparison
     [Id(6)]
     public required double Difference { get; init; }
 
-    /// <summary>The lower bound of the difference's confidence interval.</summary>
+    /// <summary>The lower bound of the confidence interval for the difference between the means.</summary>
     [Id(7)]
     public required double Low { get; init; }
 
-    /// <summary>The upper bound of the difference's confidence interval.</summary>
+    /// <summary>The upper bound of the confidence interval for the difference between the means.</summary>
     [Id(8)]
     public required double High { get; init; }
 
@@ -49,11 +49,17 @@ public sealed record MetricComparison
     [Id(10)]
     public required double PValue { get; init; }
 
-    /// <summary>The p-value of the mixture sequential probability ratio test, valid under repeated checks and at any stopping time.</summary>
+    /// <summary>
+    /// The p-value of the mixture sequential probability ratio test (mSPRT), which stays valid however often you check it and
+    /// whenever you stop the experiment.
+    /// </summary>
     [Id(11)]
     public required double AlwaysValidPValue { get; init; }
 
-    /// <summary>Whether the always-valid p-value is below 1 minus the confidence level.</summary>
+    /// <summary>
+    /// Whether the difference is statistically significant, meaning that <see cref="AlwaysValidPValue"/> is less than 1 minus the
+    /// confidence level.
+    /// </summary>
     [Id(12)]
     public required bool Significant { get; init; }
 }

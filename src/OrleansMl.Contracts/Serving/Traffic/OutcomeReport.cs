@@ -5,23 +5,35 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.OutcomeReport")]
 public sealed record OutcomeReport
 {
-    /// <summary>The outcome's ID, used for deduplication. Defaults to the prediction's ID.</summary>
+    /// <summary>The outcome's ID, used for deduplication. The outcome's ID defaults to the prediction's ID.</summary>
     [Id(0)]
     public string? Id { get; init; }
 
-    /// <summary>The prediction ID from the response (<c>X-Prediction-Id</c>). If omitted, <see cref="Version"/> and <see cref="Id"/> are required.</summary>
+    /// <summary>
+    /// The prediction ID from the response (<c>X-Prediction-Id</c>). If the prediction ID is omitted, <see cref="Version"/> and
+    /// <see cref="Id"/> are required.
+    /// </summary>
     [Id(1)]
     public PredictionId? Prediction { get; init; }
 
-    /// <summary>The version that made the prediction, if the prediction ID is unknown. An outcome without a prediction ID counts towards the current experiment.</summary>
+    /// <summary>
+    /// The version that made the prediction, if the prediction ID is unknown. An outcome without a prediction ID counts towards the
+    /// model's current traffic experiment.
+    /// </summary>
     [Id(2)]
     public int? Version { get; init; }
 
-    /// <summary>The outcome for the traffic policy: 0 or 1 if binary, otherwise a number; higher is better. Optional if <see cref="Label"/> or <see cref="Actual"/> is given.</summary>
+    /// <summary>
+    /// The outcome (reward) that the traffic policy uses to compare versions, where higher is better. A binary outcome is 0 or 1, and
+    /// a numeric outcome is any finite number. The outcome value is optional if <see cref="Label"/> or <see cref="Actual"/> is given.
+    /// </summary>
     [Id(3)]
     public double? Value { get; init; }
 
-    /// <summary>The ground-truth class, for quality monitoring of the prediction identified by <see cref="Prediction"/>; 1 to 1,000 characters.</summary>
+    /// <summary>
+    /// The ground-truth class, 1 to 1,000 characters. Quality monitoring compares the label with the prediction identified by
+    /// <see cref="Prediction"/>.
+    /// </summary>
     [Id(4)]
     public string? Label { get; init; }
 
@@ -29,7 +41,9 @@ public sealed record OutcomeReport
     [Id(5)]
     public double? Actual { get; init; }
 
-    /// <summary>The prediction row to which <see cref="Label"/> or <see cref="Actual"/> refers, from 0.</summary>
+    /// <summary>
+    /// The zero-based index of the row in the prediction request to which <see cref="Label"/> or <see cref="Actual"/> refers.
+    /// </summary>
     [Id(6)]
     public int Row { get; init; }
 }

@@ -5,9 +5,10 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Identifies a prediction made under a traffic policy, so that its outcome can be reported later. The format is
-/// <c>version-experiment-milliseconds-number</c>, with the last two in hexadecimal, for example
-/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. The ID is self-contained; nothing is stored for it.
+/// Identifies a prediction made under a traffic policy, so that its outcome can be reported later. A prediction ID has the format
+/// <c>version-experiment-milliseconds-number</c>, with the last two parts in hexadecimal, for example
+/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. A prediction ID contains all of its information, so the server stores no record of the ID
+/// itself.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PredictionId")]
@@ -15,8 +16,8 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 public readonly record struct PredictionId : IParsable<PredictionId>
 {
     /// <summary>Creates an ID.</summary>
-    /// <param name="version">1 or more.</param>
-    /// <param name="experiment">0 or more.</param>
+    /// <param name="version">The model version that made the prediction, 1 or more.</param>
+    /// <param name="experiment">The number of the traffic experiment, 0 or more.</param>
     /// <param name="milliseconds">The Unix time in milliseconds; 0 or more.</param>
     /// <param name="number">A number that makes the ID unique.</param>
     public PredictionId(int version, long experiment, long milliseconds, ulong number)
@@ -31,7 +32,7 @@ public readonly record struct PredictionId : IParsable<PredictionId>
     [Id(0)]
     public int Version { get; }
 
-    /// <summary>The experiment that selected the version.</summary>
+    /// <summary>The number of the traffic experiment that selected the model version.</summary>
     [Id(1)]
     public long Experiment { get; }
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>Aggregated comparisons of a shadow version's predictions with those returned to callers.</summary>
+/// <summary>Aggregated comparisons of a shadow version's predictions with the predictions returned to callers.</summary>
 public sealed record ShadowStatistics
 {
     /// <summary>The version that served the callers.</summary>
@@ -11,40 +11,43 @@ public sealed record ShadowStatistics
     /// <summary>The shadow version.</summary>
     public required int Shadow { get; init; }
 
-    /// <summary>The number of requests that both versions served.</summary>
+    /// <summary>The number of requests that both the live version and the shadow version served.</summary>
     public long Compared { get; init; }
 
     /// <summary>The number of requests that failed on the shadow version.</summary>
     public long Failed { get; init; }
 
-    /// <summary>The number of requests dropped because the shadow queue was full.</summary>
+    /// <summary>The number of requests that were not mirrored because the shadow queue was full.</summary>
     public long Dropped { get; init; }
 
-    /// <summary>The number of compared requests whose outputs differ in name, type or shape; their values are not compared.</summary>
+    /// <summary>
+    /// The number of compared requests for which the live and shadow outputs differ in name, type or shape. The values of mismatched
+    /// outputs are not compared.
+    /// </summary>
     public long Mismatched { get; init; }
 
-    /// <summary>The number of classification rows: those with labels or with at least two scores.</summary>
+    /// <summary>The number of compared classification rows, meaning rows whose output has a label or at least two class scores.</summary>
     public long Rows { get; init; }
 
-    /// <summary>The number of classification rows for which both versions predict the same class.</summary>
+    /// <summary>The number of classification rows for which the live version and the shadow version predict the same class.</summary>
     public long AgreeingRows { get; init; }
 
-    /// <summary>The number of numeric values compared.</summary>
+    /// <summary>The number of numeric output values compared between the live version and the shadow version.</summary>
     public long Numbers { get; init; }
 
-    /// <summary>The sum of the absolute differences between numeric values.</summary>
+    /// <summary>The sum of the absolute differences between the numeric outputs of the live version and the shadow version.</summary>
     public double Distance { get; init; }
 
-    /// <summary>The largest absolute difference.</summary>
+    /// <summary>The largest absolute difference between a numeric output of the live version and of the shadow version.</summary>
     public double LargestDistance { get; init; }
 
     /// <summary>The total latency of the compared requests as seen by callers, in seconds.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>The total latency of the same requests on the shadow version, excluding queue time, in seconds.</summary>
+    /// <summary>The total latency of the compared requests on the shadow version, excluding queue time, in seconds.</summary>
     public double ShadowSeconds { get; init; }
 
-    /// <summary>Converts from this type's earlier name.</summary>
+    /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ShadowStatistics?(ShadowTally? value) =>
         value is null
@@ -66,7 +69,7 @@ public sealed record ShadowStatistics
                 ShadowSeconds = value.ShadowSeconds,
             };
 
-    /// <summary>Converts to this type's earlier name.</summary>
+    /// <summary>Converts to the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator ShadowTally?(ShadowStatistics? value) =>
         value is null

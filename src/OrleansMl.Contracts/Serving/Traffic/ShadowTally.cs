@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>Aggregated comparisons of a shadow version's predictions with those returned to callers.</summary>
+/// <summary>Aggregated comparisons of a shadow version's predictions with the predictions returned to callers.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ShadowTally")]
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -16,7 +16,7 @@ public sealed record ShadowTally
     [Id(1)]
     public required int Shadow { get; init; }
 
-    /// <summary>The number of requests that both versions served.</summary>
+    /// <summary>The number of requests that both the live version and the shadow version served.</summary>
     [Id(2)]
     public long Compared { get; init; }
 
@@ -24,31 +24,34 @@ public sealed record ShadowTally
     [Id(3)]
     public long Failed { get; init; }
 
-    /// <summary>The number of requests dropped because the shadow queue was full.</summary>
+    /// <summary>The number of requests that were not mirrored because the shadow queue was full.</summary>
     [Id(4)]
     public long Dropped { get; init; }
 
-    /// <summary>The number of compared requests whose outputs differ in name, type or shape; their values are not compared.</summary>
+    /// <summary>
+    /// The number of compared requests for which the live and shadow outputs differ in name, type or shape. The values of mismatched
+    /// outputs are not compared.
+    /// </summary>
     [Id(5)]
     public long Mismatched { get; init; }
 
-    /// <summary>The number of classification rows: those with labels or with at least two scores.</summary>
+    /// <summary>The number of compared classification rows, meaning rows whose output has a label or at least two class scores.</summary>
     [Id(6)]
     public long Rows { get; init; }
 
-    /// <summary>The number of classification rows for which both versions predict the same class.</summary>
+    /// <summary>The number of classification rows for which the live version and the shadow version predict the same class.</summary>
     [Id(7)]
     public long AgreeingRows { get; init; }
 
-    /// <summary>The number of numeric values compared.</summary>
+    /// <summary>The number of numeric output values compared between the live version and the shadow version.</summary>
     [Id(8)]
     public long Numbers { get; init; }
 
-    /// <summary>The sum of the absolute differences between numeric values.</summary>
+    /// <summary>The sum of the absolute differences between the numeric outputs of the live version and the shadow version.</summary>
     [Id(9)]
     public double Distance { get; init; }
 
-    /// <summary>The largest absolute difference.</summary>
+    /// <summary>The largest absolute difference between a numeric output of the live version and of the shadow version.</summary>
     [Id(10)]
     public double LargestDistance { get; init; }
 
@@ -56,7 +59,7 @@ public sealed record ShadowTally
     [Id(11)]
     public double Seconds { get; init; }
 
-    /// <summary>The total latency of the same requests on the shadow version, excluding queue time, in seconds.</summary>
+    /// <summary>The total latency of the compared requests on the shadow version, excluding queue time, in seconds.</summary>
     [Id(12)]
     public double ShadowSeconds { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>A decision about a model's traffic.</summary>
+/// <summary>A recorded decision about how a model's requests are routed, such as promoting or rolling back a canary.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficDecision")]
 public sealed record TrafficDecision
@@ -13,7 +13,10 @@ public sealed record TrafficDecision
     [Id(1)]
     public required long Experiment { get; init; }
 
-    /// <summary><c>experiment-began</c>, <c>step</c>, <c>promoting</c>, <c>promoted</c>, <c>rolling-back</c>, <c>rolled-back</c> or <c>settled</c>.</summary>
+    /// <summary>
+    /// The kind of decision: <c>experiment-began</c>, <c>step</c>, <c>promoting</c>, <c>promoted</c>, <c>rolling-back</c>,
+    /// <c>rolled-back</c> or <c>settled</c> (the promotion became final).
+    /// </summary>
     [Id(2)]
     public required string Kind { get; init; }
 

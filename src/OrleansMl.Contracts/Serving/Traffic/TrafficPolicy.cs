@@ -3,20 +3,24 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Routes the requests that specify no version. A policy can have a fixed split, a canary or a bandit, but only one of the three. A shadow
-/// version can be added to any policy. By default, requests go to the <c>champion</c>, or to the latest version if there is no champion.
-/// Changing this section starts a new experiment with its counters at zero.
+/// The settings for routing requests that specify no model version. A traffic policy can have a fixed traffic split, a canary rollout
+/// or a multi-armed bandit, but only one of the three. A shadow version can be added to any traffic policy. By default, requests go
+/// to the version with the alias <c>champion</c>, or to the latest version if there is no champion. Changing the traffic policy
+/// starts a new traffic experiment, whose request and outcome counters begin at zero.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficPolicy")]
 public sealed record TrafficPolicy
 {
-    /// <summary>Fixed traffic shares; empty for no split.</summary>
+    /// <summary>The fixed share of traffic for each version, or an empty list if traffic is not split.</summary>
     /// <value>0 to 32 shares.</value>
     [Id(0)]
     public IReadOnlyList<TrafficShare> Split { get; init; } = [];
 
-    /// <summary>Aliases whose requests are also subject to this policy. Other aliases, version numbers and <c>latest</c> always resolve directly.</summary>
+    /// <summary>
+    /// The aliases whose requests this policy routes, in addition to the requests that specify no version. A request for a version
+    /// number, for <c>latest</c> or for an unlisted alias always bypasses the traffic policy.
+    /// </summary>
     /// <value>The default is none; at most 64.</value>
     [Id(1)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
@@ -29,7 +33,9 @@ public sealed record TrafficPolicy
     [Id(3)]
     public CanaryPolicy? Canary { get; init; }
 
-    /// <summary>Versions that compete for traffic based on the outcomes of their predictions.</summary>
+    /// <summary>
+    /// The settings of a multi-armed bandit, in which versions compete for traffic based on the outcomes of their predictions.
+    /// </summary>
     [Id(4)]
     public BanditPolicy? Bandit { get; init; }
 
@@ -38,7 +44,10 @@ public sealed record TrafficPolicy
     [Id(5)]
     public OutcomeKind Outcome { get; init; }
 
-    /// <summary>The number of seconds after a prediction during which its outcome is accepted; later outcomes are rejected. Outcome IDs are retained for the same period.</summary>
+    /// <summary>
+    /// The number of seconds after a prediction during which its outcome is accepted; later outcomes are rejected. Outcome IDs are
+    /// retained for the length of the feedback window, so that duplicates can be detected.
+    /// </summary>
     /// <value>The default is 604,800, a week; from 1 to 31,536,000.</value>
     [Id(6)]
     [Range(1, 31_536_000)]

@@ -5,19 +5,25 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.TrafficReport")]
 public sealed record TrafficReport
 {
-    /// <summary>The reporting process, unique to each start of a silo.</summary>
+    /// <summary>The ID of the reporting silo process, which changes each time the silo starts.</summary>
     [Id(0)]
     public required string Source { get; init; }
 
-    /// <summary>The sequence number of the source's reports for this model, from 1. A report with a sequence number that was already received is ignored.</summary>
+    /// <summary>
+    /// The report's sequence number, counted from 1 for each reporting process and model. A report with a sequence number that was
+    /// already received is ignored.
+    /// </summary>
     [Id(1)]
     public required long Sequence { get; init; }
 
-    /// <summary>The traffic experiment that the counters belong to. An experiment's number is the revision of the serving policy that started it.</summary>
+    /// <summary>
+    /// The traffic experiment that the counters belong to. A traffic experiment is numbered after the revision of the serving policy
+    /// that started the experiment.
+    /// </summary>
     [Id(2)]
     public required long Experiment { get; init; }
 
-    /// <summary>The canary step during which the requests were counted; 0 if there is no canary.</summary>
+    /// <summary>The canary step during which the requests were counted, or 0 if there is no canary.</summary>
     [Id(3)]
     public int Step { get; init; }
 
@@ -25,7 +31,9 @@ public sealed record TrafficReport
     [Id(4)]
     public IReadOnlyList<ArmTally> Arms { get; init; } = [];
 
-    /// <summary>The shadow comparisons by pair of versions.</summary>
+    /// <summary>
+    /// The comparisons between live and shadow predictions, with one entry for each pair of live version and shadow version.
+    /// </summary>
     [Id(5)]
     public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
 }

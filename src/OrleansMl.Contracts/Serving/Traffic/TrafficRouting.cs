@@ -5,7 +5,9 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.TrafficRouting")]
 public sealed record TrafficRouting
 {
-    /// <summary>The traffic experiment. An experiment's number is the revision of the serving policy that started it.</summary>
+    /// <summary>
+    /// The traffic experiment. A traffic experiment is numbered after the revision of the serving policy that started the experiment.
+    /// </summary>
     [Id(0)]
     public required long Experiment { get; init; }
 
@@ -17,7 +19,7 @@ public sealed record TrafficRouting
     [Id(2)]
     public CanaryStatus? Canary { get; init; }
 
-    /// <summary>Outcomes by version, for a bandit.</summary>
+    /// <summary>The aggregated outcomes of each version, which a multi-armed bandit uses to route requests.</summary>
     [Id(3)]
     public IReadOnlyList<OutcomeTally> Outcomes { get; init; } = [];
 }

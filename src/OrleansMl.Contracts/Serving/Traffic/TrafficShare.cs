@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>A version's share of a split.</summary>
+/// <summary>A model version's share of the requests in a fixed traffic split.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficShare")]
 public sealed record TrafficShare
 {
-    /// <summary>A version's number, an alias, or <c>latest</c>.</summary>
+    /// <summary>The version that receives the share, given as a version number, an alias or <c>latest</c>.</summary>
     [Id(0)]
     public required string Version { get; init; }
 

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The traffic state of a model: all data that silos have reported for the experiment, with a lag of a few seconds.</summary>
+/// <summary>
+/// The traffic state of a model, with all data that silos have reported for the current traffic experiment. The reported data lags by
+/// a few seconds.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrafficSnapshot")]
 public sealed record TrafficSnapshot
@@ -9,7 +12,10 @@ public sealed record TrafficSnapshot
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The traffic experiment; 0 if the model has never had one. An experiment's number is the revision of the serving policy that started it.</summary>
+    /// <summary>
+    /// The number of the current traffic experiment, or 0 if the model has never had an experiment. A traffic experiment is numbered
+    /// after the revision of the serving policy that started the experiment.
+    /// </summary>
     [Id(1)]
     public required long Experiment { get; init; }
 
@@ -17,7 +23,7 @@ public sealed record TrafficSnapshot
     [Id(2)]
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>The traffic policy in effect; null if there is none.</summary>
+    /// <summary>The traffic policy in effect, or null if the model has no traffic policy.</summary>
     [Id(3)]
     public TrafficPolicy? Policy { get; init; }
 
@@ -25,7 +31,9 @@ public sealed record TrafficSnapshot
     [Id(4)]
     public IReadOnlyList<ArmStatistics> Arms { get; init; } = [];
 
-    /// <summary>The shadow comparisons by pair of versions.</summary>
+    /// <summary>
+    /// The comparisons between live and shadow predictions, with one entry for each pair of live version and shadow version.
+    /// </summary>
     [Id(5)]
     public IReadOnlyList<ShadowTally> Shadows { get; init; } = [];
 
@@ -33,11 +41,16 @@ public sealed record TrafficSnapshot
     [Id(6)]
     public CanaryStatus? Canary { get; init; }
 
-    /// <summary>The last 200 decisions across all experiments, newest first.</summary>
+    /// <summary>
+    /// The last 200 traffic decisions, such as canary promotions and rollbacks, across all of the model's experiments and newest
+    /// first.
+    /// </summary>
     [Id(7)]
     public IReadOnlyList<TrafficDecision> Decisions { get; init; } = [];
 
-    /// <summary>The number of requests that the canary's new version has served in the current step; null if there is no canary.</summary>
+    /// <summary>
+    /// The number of requests that the canary's new version has served in the current step, or null if there is no canary.
+    /// </summary>
     [Id(8)]
     public long? CanaryStepRequests { get; init; }
 }

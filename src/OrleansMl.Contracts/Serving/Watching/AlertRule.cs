@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A rule that raises an alert when a metric breaches a threshold for a number of windows.</summary>
+/// <summary>A rule that raises an alert when a metric breaches a threshold for a given number of time windows.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.AlertRule")]
 public sealed record AlertRule
 {
-    /// <summary>The rule's name: a resource name that is unique in the policy.</summary>
+    /// <summary>The rule's name, which must be a valid resource name and unique within the monitoring policy.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
@@ -15,7 +15,10 @@ public sealed record AlertRule
     [Id(1)]
     public required WatchMeasure Measure { get; init; }
 
-    /// <summary>The input or output to measure; null measures each one that has the metric, with a separate alert. Omit it for model-level metrics.</summary>
+    /// <summary>
+    /// The model input or output to measure. If the feature is null, the rule measures every input and output that has the metric,
+    /// and raises a separate alert for each. Omit the feature for a metric that describes the whole model, such as accuracy.
+    /// </summary>
     [Id(2)]
     public string? Feature { get; init; }
 
@@ -27,14 +30,17 @@ public sealed record AlertRule
     [Id(4)]
     public double? Below { get; init; }
 
-    /// <summary>The number of latest closed windows that are measured together, 1 to the policy's <c>keptWindows</c>.</summary>
+    /// <summary>
+    /// The number of most recent completed time windows that are combined into one measurement, from 1 to the monitoring policy's
+    /// <c>keptWindows</c>.
+    /// </summary>
     /// <value>The default is 1.</value>
     [Id(5)]
     public int Windows { get; init; } = 1;
 
     /// <summary>
-    /// How many consecutive measurements must breach the threshold before the alert is raised, 1 to 96. A measurement is taken whenever
-    /// a window closes. A single measurement within the threshold clears the alert.
+    /// How many consecutive measurements must breach the threshold before the alert is raised, 1 to 96. A measurement is taken
+    /// whenever a monitoring time window ends. A single measurement within the threshold clears the alert.
     /// </summary>
     /// <value>The default is 1.</value>
     [Id(6)]
@@ -48,8 +54,9 @@ public sealed record AlertRule
     public long MinimumSamples { get; init; } = 200;
 
     /// <summary>
-    /// The alias or number of a version to compare with, for quality metrics only. The threshold then applies to each version's metric
-    /// minus the baseline's metric over the same windows. If null, the threshold applies to the metric itself.
+    /// The alias or number of a baseline version to compare with, for quality metrics only. With a baseline, the threshold applies to
+    /// each version's metric minus the baseline's metric over the same time windows. Without a baseline, the threshold applies to the
+    /// metric itself.
     /// </summary>
     [Id(8)]
     public string? Baseline { get; init; }

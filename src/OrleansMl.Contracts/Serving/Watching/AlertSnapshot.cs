@@ -25,11 +25,14 @@ public sealed record AlertSnapshot
     [Id(4)]
     public required WatchMeasure Measure { get; init; }
 
-    /// <summary>The input or output; null: the whole model.</summary>
+    /// <summary>The model input or output that the alert concerns, or null if the alert concerns the whole model.</summary>
     [Id(5)]
     public string? Feature { get; init; }
 
-    /// <summary>The latest measurement. If a measurement within the threshold cleared the alert, it is that measurement, not the one that raised the alert.</summary>
+    /// <summary>
+    /// The latest measurement of the alert's metric. For an alert that cleared because the metric recovered, the value is the
+    /// measurement that cleared the alert, not the measurement that raised it.
+    /// </summary>
     [Id(6)]
     public required double Value { get; init; }
 
@@ -41,11 +44,14 @@ public sealed record AlertSnapshot
     [Id(8)]
     public required DateTimeOffset RaisedAt { get; init; }
 
-    /// <summary>When the alert was cleared; null if it is active.</summary>
+    /// <summary>When the alert was cleared, or null if the alert is still active.</summary>
     [Id(9)]
     public DateTimeOffset? ClearedAt { get; init; }
 
-    /// <summary>The reason why the alert was cleared, unless a measurement within the threshold cleared it.</summary>
+    /// <summary>
+    /// The reason why the alert was cleared, set only if the cause was something other than the metric returning within its
+    /// threshold.
+    /// </summary>
     [Id(10)]
     public string? Reason { get; init; }
 }

@@ -1,11 +1,16 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>The counts for one monitored input or output over a set of rows. Two instances are merged element-wise.</summary>
+/// <summary>
+/// The counts for one monitored input or output over a set of rows. The counts for two sets of rows can be merged element-wise.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureCounts")]
 public sealed record FeatureCounts
 {
-    /// <summary>The number of values in each bin or category, in the profile's order.</summary>
+    /// <summary>
+    /// The number of values in each bin or category, in the order defined by the model version's monitoring profile (its histogram
+    /// layout).
+    /// </summary>
     [Id(0)]
     public required IReadOnlyList<long> Bins { get; init; }
 
@@ -25,11 +30,11 @@ public sealed record FeatureCounts
     [Id(4)]
     public double SquaredSum { get; init; }
 
-    /// <summary>The smallest value; null if there are no values.</summary>
+    /// <summary>The smallest value, or null if there are no values.</summary>
     [Id(5)]
     public double? Minimum { get; init; }
 
-    /// <summary>The largest value; null if there are no values.</summary>
+    /// <summary>The largest value, or null if there are no values.</summary>
     [Id(6)]
     public double? Maximum { get; init; }
 }

@@ -5,11 +5,11 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.FeatureReport")]
 public sealed record FeatureReport
 {
-    /// <summary>The name in the signature.</summary>
+    /// <summary>The name of the input or output in the model's signature.</summary>
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>Whether this is an output.</summary>
+    /// <summary>Whether the report describes a model output instead of an input.</summary>
     [Id(1)]
     public bool Output { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record FeatureReport
     [Id(4)]
     public double? Mean { get; init; }
 
-    /// <summary>Population standard deviation.</summary>
+    /// <summary>The population standard deviation of the values.</summary>
     [Id(5)]
     public double? StandardDeviation { get; init; }
 
@@ -37,12 +37,15 @@ public sealed record FeatureReport
     [Id(7)]
     public double? Maximum { get; init; }
 
-    /// <summary>The metrics by name; empty without reference data or values.</summary>
+    /// <summary>The drift metrics by name. The dictionary is empty if there is no reference data or no live value.</summary>
     [Id(8)]
     public IReadOnlyDictionary<WatchMeasure, double> Measures { get; init; } =
         new Dictionary<WatchMeasure, double>();
 
-    /// <summary>The histogram; included in the total but not in individual windows.</summary>
+    /// <summary>
+    /// The histogram of the live values, which is included in the report on the whole period but not in the reports on individual
+    /// time windows.
+    /// </summary>
     [Id(9)]
     public IReadOnlyList<HistogramBin> Histogram { get; init; } = [];
 }

@@ -1,11 +1,14 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A histogram bin or category with its live and reference fractions.</summary>
+/// <summary>A histogram bin or category, with the fractions of live values and of reference values that fall into it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.HistogramBin")]
 public sealed record HistogramBin
 {
-    /// <summary>The category, <c>(other)</c> or <c>(unseen)</c>; for a numeric bin, an interval such as <c>(0.5, 1.25]</c>.</summary>
+    /// <summary>
+    /// The bin's label. A categorical bin is labelled with its category, <c>(other)</c> or <c>(unseen)</c>. A numeric bin is labelled
+    /// with an interval such as <c>(0.5, 1.25]</c>.
+    /// </summary>
     [Id(0)]
     public required string Label { get; init; }
 
@@ -13,11 +16,11 @@ public sealed record HistogramBin
     [Id(1)]
     public required long Count { get; init; }
 
-    /// <summary>The fraction of live values, 0 to 1.</summary>
+    /// <summary>The fraction of live values that fall into the bin, 0 to 1.</summary>
     [Id(2)]
     public required double Share { get; init; }
 
-    /// <summary>The fraction of reference values; null if there is no reference data.</summary>
+    /// <summary>The fraction of reference values that fall into the bin, or null if there is no reference data.</summary>
     [Id(3)]
     public double? Expected { get; init; }
 }

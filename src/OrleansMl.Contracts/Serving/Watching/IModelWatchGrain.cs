@@ -3,17 +3,23 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>Monitors a model's live requests across all silos, keyed by the model's name.</summary>
+/// <summary>Monitors a model's live requests across all silos. The grain's key is the model's name.</summary>
 [Alias("oml.IModelWatchGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]
 public interface IModelWatchGrain : IGrainWithStringKey
 {
-    /// <summary>Accepts a silo's counts. The counts stay in memory until their time window closes. The counts and any alert changes are then stored together.</summary>
+    /// <summary>
+    /// Accepts a silo's monitoring counts. The reported counts stay in memory until their time window closes. When a time window
+    /// closes, its counts and any changes to alerts are stored together.
+    /// </summary>
     [Alias("Report")]
     Task<WatchReceipt> ReportAsync(WatchReport report, CancellationToken cancellationToken);
 
-    /// <summary>Signals that outcomes were joined with predictions. Quality alerts are checked when the current time window closes.</summary>
+    /// <summary>
+    /// Notifies the grain that reported ground truth has been joined with stored predictions. Quality alerts are checked when the
+    /// current time window closes.
+    /// </summary>
     [AlwaysInterleave]
     [Alias("Outcomes")]
     Task OutcomesAsync(CancellationToken cancellationToken);

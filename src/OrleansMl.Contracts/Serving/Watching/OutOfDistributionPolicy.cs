@@ -3,20 +3,23 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// Flags rows that are far from the reference data, including unusual combinations of normal values. A row's distance is its mean
-/// Mahalanobis distance to the five nearest rows of a sample of the reference.
+/// The settings for flagging input rows that are far from the reference data, including unusual combinations of normal values. A
+/// row's distance from the reference data is its mean Mahalanobis distance to its five nearest neighbours in a sample of that data.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutOfDistributionPolicy")]
 public sealed record OutOfDistributionPolicy
 {
-    /// <summary>The fraction of normal rows that are flagged, 0.001 to 0.2. The distance threshold is chosen so that this fraction of held-out rows exceeds it.</summary>
+    /// <summary>
+    /// The fraction of normal rows that are wrongly flagged as out of distribution, 0.001 to 0.2. The distance threshold is chosen so
+    /// that the fraction of held-out reference rows above the threshold equals the false positive rate.
+    /// </summary>
     /// <value>The default is 0.01.</value>
     [Id(0)]
     [Range(0.001, 0.2)]
     public double FalsePositiveRate { get; init; } = 0.01;
 
-    /// <summary>The number of latest flagged rows retained as examples per version, 0 to 100.</summary>
+    /// <summary>The number of most recently flagged rows to keep as examples for each model version, 0 to 100.</summary>
     /// <value>The default is 20.</value>
     [Id(1)]
     [Range(0, 100)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A row unlike the training data.</summary>
+/// <summary>A row from a live request that was flagged as unlike the training data.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutlierExample")]
 public sealed record OutlierExample
@@ -17,15 +17,18 @@ public sealed record OutlierExample
     [Id(2)]
     public required int Row { get; init; }
 
-    /// <summary>The input with the largest deviation.</summary>
+    /// <summary>The model input whose value deviates most from the reference data.</summary>
     [Id(3)]
     public required string Feature { get; init; }
 
-    /// <summary>The input's value as a string; null if it is missing.</summary>
+    /// <summary>The input's value as a string, or null if it is missing.</summary>
     [Id(4)]
     public string? Value { get; init; }
 
-    /// <summary>The robust z-score relative to the reference data; null for an unseen category or a missing value. For an out-of-distribution row, its distance divided by the threshold.</summary>
+    /// <summary>
+    /// The value's robust z-score relative to the reference data, or null for an unseen category or a missing value. For an
+    /// out-of-distribution row, the score is the row's distance from the reference data divided by the distance threshold.
+    /// </summary>
     [Id(5)]
     public double? Score { get; init; }
 }

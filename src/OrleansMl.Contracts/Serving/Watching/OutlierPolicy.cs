@@ -2,12 +2,19 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>Defines an outlier: a row with a value beyond the threshold, a category not in the reference data, or a missing value where the reference data has none.</summary>
+/// <summary>
+/// The settings for detecting outlier rows in live requests. A row is an outlier if a value's robust z-score exceeds the threshold,
+/// or if the row has a category that the reference data lacks. A missing value also makes a row an outlier if the reference data has
+/// no missing values for that input.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutlierPolicy")]
 public sealed record OutlierPolicy
 {
-    /// <summary>The threshold for the robust z-score, above 0: |value − median| / (interquartile range / 1.349). For an image or vector, the value is the mean of its elements.</summary>
+    /// <summary>
+    /// The robust z-score above which a value is an outlier. The threshold must be greater than 0. The robust z-score is |value −
+    /// median| / (interquartile range / 1.349). For an image or vector, the z-score is computed from the mean of its elements.
+    /// </summary>
     /// <value>The default is 8.</value>
     [Id(0)]
     [Range(0, double.PositiveInfinity, Above = true)]
@@ -18,7 +25,7 @@ public sealed record OutlierPolicy
     [Id(1)]
     public bool UnseenCategories { get; init; } = true;
 
-    /// <summary>The number of latest outliers retained as examples per version, 0 to 100.</summary>
+    /// <summary>The number of most recent outliers to keep as examples for each model version, 0 to 100.</summary>
     /// <value>The default is 20.</value>
     [Id(2)]
     [Range(0, 100)]

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>Which requests are logged to a dataset, and how.</summary>
+/// <summary>The settings for logging the inputs and outputs of live requests to a dataset.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PayloadPolicy")]
 public sealed record PayloadPolicy
@@ -13,11 +13,13 @@ public sealed record PayloadPolicy
     [Range(0, 1, Above = true)]
     public double Sample { get; init; } = 0.01;
 
-    /// <summary>The dataset's name; null means the model's name followed by <c>-payloads</c>.</summary>
+    /// <summary>
+    /// The name of the dataset that receives the logged requests. Null selects the model's name followed by <c>-payloads</c>.
+    /// </summary>
     [Id(1)]
     public string? Dataset { get; init; }
 
-    /// <summary>The inputs and outputs to omit for privacy; at most 1,000.</summary>
+    /// <summary>The inputs and outputs to omit from the log for privacy; at most 1,000.</summary>
     [Id(2)]
     public IReadOnlyList<string> Exclude { get; init; } = [];
 
@@ -26,31 +28,43 @@ public sealed record PayloadPolicy
     [Id(3)]
     public bool Caller { get; init; }
 
-    /// <summary>The number of rows after which a shard is written, 1 to 1,000,000.</summary>
+    /// <summary>The number of buffered rows at which a silo writes them to the dataset as a new shard, 1 to 1,000,000.</summary>
     /// <value>The default is 10,000.</value>
     [Id(4)]
     [Range(1, 1_000_000)]
     public int FlushRows { get; init; } = 10_000;
 
-    /// <summary>The number of seconds after which a shard is written regardless of its row count, 1 to 86,400. A killed silo loses at most this period of data.</summary>
+    /// <summary>
+    /// The number of seconds after which buffered rows are written as a shard, however few they are, 1 to 86,400. If a silo is
+    /// killed, it loses at most the rows that it logged during one flush interval.
+    /// </summary>
     /// <value>The default is 300.</value>
     [Id(5)]
     [Range(1, 86_400)]
     public int FlushSeconds { get; init; } = 300;
 
-    /// <summary>The maximum size of the buffered tensors per silo, 64 KiB to 1 GiB. While the buffer is full, requests are not logged and are counted as dropped.</summary>
+    /// <summary>
+    /// The maximum size of the buffered tensors per silo, 64 KiB to 1 GiB. While the log buffer is full, requests are still served
+    /// but are not logged, and their payloads are counted as dropped.
+    /// </summary>
     /// <value>The default is 32 MiB.</value>
     [Id(6)]
     [Range(64 << 10, 1 << 30)]
     public long MaxBufferedBytes { get; init; } = 32L << 20;
 
-    /// <summary>The maximum number of rows in the dataset, 1 to 100,000,000. At this limit, the next dataset version keeps only the newest shard.</summary>
+    /// <summary>
+    /// The maximum number of rows in the dataset, 1 to 100,000,000. When the dataset reaches its row limit, the next dataset version
+    /// keeps only the newest shard.
+    /// </summary>
     /// <value>The default is 1,000,000.</value>
     [Id(7)]
     [Range(1, 100_000_000)]
     public long MaxRows { get; init; } = 1_000_000;
 
-    /// <summary>The number of latest dataset versions to retain, 2 to 500. Versions that a run or model needs are also retained.</summary>
+    /// <summary>
+    /// The number of latest dataset versions to retain, 2 to 500. Older dataset versions are also retained if a run or model depends
+    /// on them.
+    /// </summary>
     /// <value>The default is 50.</value>
     [Id(8)]
     [Range(2, 500)]

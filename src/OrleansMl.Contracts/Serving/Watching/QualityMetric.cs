@@ -13,7 +13,7 @@ public sealed record QualityMetric
     [Id(1)]
     public required double Value { get; init; }
 
-    /// <summary>The lower bound of the 95% confidence interval; null if there is none.</summary>
+    /// <summary>The lower bound of the 95% confidence interval, or null if the metric has no confidence interval.</summary>
     [Id(2)]
     public double? Low { get; init; }
 

@@ -13,20 +13,22 @@ public sealed record QualityReport
     [Id(1)]
     public required DateTimeOffset To { get; init; }
 
-    /// <summary>The number of joined outcomes.</summary>
+    /// <summary>The number of reported outcomes that were joined with their predictions.</summary>
     [Id(2)]
     public required long Outcomes { get; init; }
 
     /// <summary>
-    /// The applicable metrics: accuracy for classification, plus logLoss, brier and calibrationError if there are probabilities;
-    /// meanAbsoluteError and rootMeanSquareError for regression.
+    /// The quality metrics that apply to the model. A classifier has <c>accuracy</c>, and also <c>logLoss</c>, <c>brier</c> and
+    /// <c>calibrationError</c> if it outputs probabilities. A regression model has <c>meanAbsoluteError</c> and
+    /// <c>rootMeanSquareError</c>.
     /// </summary>
     [Id(3)]
     public required IReadOnlyList<QualityMetric> Metrics { get; init; }
 
     /// <summary>
-    /// The number of outcomes whose label matched no class of the model. They count as wrong predictions in <see cref="Metrics"/>.
-    /// Always 0 for a model without probabilities or with 100 or more classes.
+    /// The number of outcomes whose label matched no class of the model. Outcomes with an unmatched label count as wrong predictions
+    /// in <see cref="Metrics"/>. The count is always 0 for a model that outputs no probabilities or has 100 or more classes, because
+    /// its full class list is then unknown.
     /// </summary>
     [Id(4)]
     public long UnmatchedLabels { get; init; }

@@ -5,7 +5,9 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.WatchMeasure")]
 public enum WatchMeasure
 {
-    /// <summary>The population stability index of an input or output against the reference data; 0 means identical.</summary>
+    /// <summary>
+    /// The population stability index of an input or output against the reference data, where 0 means identical distributions.
+    /// </summary>
     Psi = 0,
 
     /// <summary>The base-2 Jensen-Shannon distance to the reference data, from 0 (identical) to 1.</summary>
@@ -14,30 +16,40 @@ public enum WatchMeasure
     /// <summary>The largest difference between the live and reference fractions of a bin or category, 0 to 1.</summary>
     LInfinity = 2,
 
-    /// <summary>The fraction of missing values minus that of the reference data, −1 to 1.</summary>
+    /// <summary>The fraction of missing values in live requests minus the fraction in the reference data, from −1 to 1.</summary>
     MissingDifference = 3,
 
-    /// <summary>The fraction of rows that are outliers, 0 to 1. A model-level metric.</summary>
+    /// <summary>The fraction of rows that are outliers, 0 to 1, measured for the whole model instead of per input.</summary>
     OutlierShare = 4,
 
-    /// <summary>The fraction of correct predictions, 0 to 1. A model-level metric, computed from outcomes.</summary>
+    /// <summary>The fraction of correct predictions, 0 to 1, computed for the whole model from reported ground truth.</summary>
     Accuracy = 5,
 
-    /// <summary>The mean negative log-probability of the true class, in nats. Computed from outcomes.</summary>
+    /// <summary>The mean negative log-probability of the true class, in nats, computed from reported ground truth.</summary>
     LogLoss = 6,
 
-    /// <summary>The Brier score: the mean squared error of the predicted probabilities, summed over classes, 0 to 2. For two classes, it is twice a model report's <c>brier</c>. Computed from outcomes.</summary>
+    /// <summary>
+    /// The Brier score (0 to 2): the mean squared error of the predicted probabilities against reported ground truth, summed over
+    /// classes. For two classes, the monitored Brier score is twice the <c>brier</c> in a model's evaluation report, because
+    /// monitoring sums the error over both classes.
+    /// </summary>
     Brier = 7,
 
-    /// <summary>The expected calibration error: the mean gap between confidence and accuracy over ten confidence bins, 0 to 1. For two classes, a model report's <c>ece</c> uses the positive class's probability instead. Computed from outcomes.</summary>
+    /// <summary>
+    /// The expected calibration error (0 to 1): the mean gap between confidence and accuracy over ten confidence bins, computed from
+    /// reported ground truth. For two classes, the <c>ece</c> in a model's evaluation report can differ, because it uses the positive
+    /// class's probability instead of the confidence.
+    /// </summary>
     CalibrationError = 8,
 
-    /// <summary>The mean absolute error of the predictions. Computed from outcomes.</summary>
+    /// <summary>The mean absolute error of the predictions, computed from reported ground truth.</summary>
     MeanAbsoluteError = 9,
 
-    /// <summary>The root mean squared error of the predictions. Computed from outcomes.</summary>
+    /// <summary>The root mean squared error of the predictions, computed from reported ground truth.</summary>
     RootMeanSquareError = 10,
 
-    /// <summary>The fraction of rows that are far from the reference data, 0 to 1. A model-level metric.</summary>
+    /// <summary>
+    /// The fraction of rows that are far from the reference data, 0 to 1, measured for the whole model instead of per input.
+    /// </summary>
     OutOfDistributionShare = 11,
 }

@@ -5,11 +5,17 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.WatchReceipt")]
 public sealed record WatchReceipt
 {
-    /// <summary>The number of the last time window that accepts no more counts. The silo can stop reporting this window and earlier ones.</summary>
+    /// <summary>
+    /// The number of the last time window that accepts no more counts. The silo can stop reporting counts for all time windows up to
+    /// and including <c>DurableThrough</c>.
+    /// </summary>
     [Id(0)]
     public required long DurableThrough { get; init; }
 
-    /// <summary>Whether the report was counted. False means that the report used an outdated monitoring profile, so the silo must discard its counts.</summary>
+    /// <summary>
+    /// Whether the report was counted. A report is not counted if it used outdated histogram bins or an outdated window length, and
+    /// the silo must then discard its counts.
+    /// </summary>
     [Id(1)]
     public required bool Taken { get; init; }
 }

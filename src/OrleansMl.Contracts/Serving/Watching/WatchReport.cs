@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>One silo's counts for one model version. A report holds running totals for every time window that is not yet stored, so sending a report twice counts nothing twice.</summary>
+/// <summary>
+/// One silo's monitoring counts for one model version. A report holds running totals for every time window that is not yet stored, so
+/// resending a report does not double-count requests.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReport")]
 public sealed record WatchReport
@@ -13,11 +16,14 @@ public sealed record WatchReport
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The key of the monitoring profile (the bins and window length) that the silo used. A report is rejected if its profile is not the model's current one.</summary>
+    /// <summary>
+    /// The key of the monitoring profile (the bins and window length) that the silo used. A report is rejected if its bins and window
+    /// length are not those currently used for the model.
+    /// </summary>
     [Id(2)]
     public required string Profile { get; init; }
 
-    /// <summary>The windows, each with the silo's cumulative counts.</summary>
+    /// <summary>The silo's cumulative counts for each time window.</summary>
     [Id(3)]
     public required IReadOnlyList<WindowCounts> Windows { get; init; }
 
@@ -29,7 +35,7 @@ public sealed record WatchReport
     [Id(5)]
     public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
 
-    /// <summary>Warnings from the silo's out-of-distribution detector, such as inputs that it ignores.</summary>
+    /// <summary>Warnings from the silo's out-of-distribution detector, such as a warning that the detector ignores an input.</summary>
     [Id(6)]
     public IReadOnlyList<string>? Problems { get; init; }
 }

@@ -9,7 +9,7 @@ public sealed record WatchSnapshot
     [Id(0)]
     public required string Model { get; init; }
 
-    /// <summary>The versions that were called, newest first.</summary>
+    /// <summary>The monitoring statistics of each model version that received requests, newest first.</summary>
     [Id(1)]
     public required IReadOnlyList<WatchedVersion> Versions { get; init; }
 
@@ -17,7 +17,10 @@ public sealed record WatchSnapshot
     [Id(2)]
     public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
 
-    /// <summary>The prediction quality of each version, newest first. Further entries group the same predictions by the alias or version that the requests specified.</summary>
+    /// <summary>
+    /// The prediction quality of each version, newest first. The list also has entries that group predictions by the alias or version
+    /// that callers requested, instead of by the version that served them.
+    /// </summary>
     [Id(3)]
     public IReadOnlyList<WatchedQuality> Quality { get; init; } = [];
 }

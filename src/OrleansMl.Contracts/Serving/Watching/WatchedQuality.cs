@@ -5,23 +5,31 @@ namespace OrleansMl.Contracts.Serving.Watching;
 [Alias("oml.WatchedQuality")]
 public sealed record WatchedQuality
 {
-    /// <summary>The version; null if this entry groups predictions by <see cref="Reference"/> instead.</summary>
+    /// <summary>
+    /// The model version that served the predictions, or null if this entry groups predictions by <see cref="Reference"/> instead.
+    /// </summary>
     [Id(0)]
     public int? Version { get; init; }
 
-    /// <summary>The alias, version number or <c>latest</c> that the requests specified; empty for requests that specified none. Null if this entry groups predictions by <see cref="Version"/> instead.</summary>
+    /// <summary>
+    /// The alias, version number or <c>latest</c> that the requests specified, or an empty string for requests that specified no
+    /// version. The reference is null if this entry groups predictions by <see cref="Version"/>.
+    /// </summary>
     [Id(1)]
     public string? Reference { get; init; }
 
-    /// <summary>Aliases that point at the version now.</summary>
+    /// <summary>The aliases that currently point at the version.</summary>
     [Id(2)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>The quality over all retained windows.</summary>
+    /// <summary>The prediction quality over all retained time windows.</summary>
     [Id(3)]
     public required QualityReport Total { get; init; }
 
-    /// <summary>Windows with outcomes, newest first; the first may be open.</summary>
+    /// <summary>
+    /// The prediction quality in each time window that has reported outcomes, newest first. The newest time window may still be in
+    /// progress.
+    /// </summary>
     [Id(4)]
     public required IReadOnlyList<QualityReport> Windows { get; init; }
 }

@@ -15,27 +15,34 @@ public sealed record WatchedVersion
     [Id(1)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>The reference dataset version; null if none is known.</summary>
+    /// <summary>The dataset version that live requests are compared with, or null if no reference dataset is known.</summary>
     [Id(2)]
     public DatasetVersionId? Reference { get; init; }
 
-    /// <summary>The items that are not monitored or not compared, with the reasons.</summary>
+    /// <summary>
+    /// Messages that say which inputs, outputs or checks are not monitored or not compared with the reference data, and why.
+    /// </summary>
     [Id(3)]
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>The totals since the version was first monitored under this policy, including the open window.</summary>
+    /// <summary>
+    /// The total statistics since the version was first monitored under the current monitoring policy, including the time window
+    /// still in progress.
+    /// </summary>
     [Id(4)]
     public required WindowReport Total { get; init; }
 
-    /// <summary>Windows, newest first; the first may be open.</summary>
+    /// <summary>The statistics for each time window, newest first. The newest time window may still be in progress.</summary>
     [Id(5)]
     public required IReadOnlyList<WindowReport> Windows { get; init; }
 
-    /// <summary>The newest outliers, newest first.</summary>
+    /// <summary>The most recent outlier rows, newest first.</summary>
     [Id(6)]
     public IReadOnlyList<OutlierExample> Outliers { get; init; } = [];
 
-    /// <summary>The newest rows that are far from the reference data, newest first; null if the policy does not look for them.</summary>
+    /// <summary>
+    /// The most recent rows that are far from the reference data, newest first, or null if out-of-distribution detection is disabled.
+    /// </summary>
     [Id(7)]
     public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>The counts for a model version in one window. Two instances can be added.</summary>
+/// <summary>The monitoring counts for a model version in one time window. Counts for the same version can be added together.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WindowCounts")]
 public sealed record WindowCounts
@@ -13,7 +13,7 @@ public sealed record WindowCounts
     [Id(1)]
     public required long Calls { get; init; }
 
-    /// <summary>The number of rows in these requests.</summary>
+    /// <summary>The number of rows in the time window's requests.</summary>
     [Id(2)]
     public required long Rows { get; init; }
 
@@ -21,7 +21,10 @@ public sealed record WindowCounts
     [Id(3)]
     public long Outliers { get; init; }
 
-    /// <summary>One entry per input or output, in the profile's order.</summary>
+    /// <summary>
+    /// The counts for each monitored input or output, in the order defined by the model version's monitoring profile (its histogram
+    /// layout).
+    /// </summary>
     [Id(4)]
     public required IReadOnlyList<FeatureCounts> Features { get; init; }
 

@@ -17,19 +17,21 @@ public sealed record WindowReport
     [Id(2)]
     public required long Calls { get; init; }
 
-    /// <summary>The number of rows in these requests.</summary>
+    /// <summary>The number of rows in the period's requests.</summary>
     [Id(3)]
     public required long Rows { get; init; }
 
-    /// <summary>The number of outlier rows; null if outlier detection is disabled.</summary>
+    /// <summary>The number of outlier rows, or null if outlier detection is disabled.</summary>
     [Id(4)]
     public long? Outliers { get; init; }
 
-    /// <summary>One entry per input or output.</summary>
+    /// <summary>The statistics of each monitored input or output.</summary>
     [Id(5)]
     public required IReadOnlyList<FeatureReport> Features { get; init; }
 
-    /// <summary>The number of rows that are far from the reference data; null if no distance was measured.</summary>
+    /// <summary>
+    /// The number of rows that are far from the reference data, or null if no row's distance from the reference data was measured.
+    /// </summary>
     [Id(6)]
     public long? OutOfDistribution { get; init; }
 
