@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>Metrics of this process's clients. Meter <c>OrleansMl.Client</c>; see docs/operations/observability.md.</summary>
+/// <summary>Records the metrics of this process's clients under the meter <c>OrleansMl.Client</c>. The metrics are listed in docs/operations/observability.md.</summary>
 internal sealed class ClientMetrics(string transport)
 {
     private static readonly Meter Meter = new(OrleansMlTelemetry.MeterName);
@@ -43,7 +43,7 @@ internal sealed class ClientMetrics(string transport)
 
     private readonly KeyValuePair<string, object?> _transport = new("transport", transport);
 
-    /// <summary>Whether call durations have a listener.</summary>
+    /// <summary>Whether a metrics listener collects call durations.</summary>
     public static bool IsTimed => Duration.Enabled;
 
     /// <summary>Records a finished call with the outcome <c>ok</c>, <c>cancelled</c> or an error code.</summary>

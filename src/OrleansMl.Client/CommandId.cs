@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// Generates time-sortable IDs (ULIDs): 26 lowercase Crockford base 32 characters, encoding 48 bits of milliseconds and 80 random
-/// bits. They are valid as run names and command IDs.
+/// Generates IDs that sort by creation time (ULIDs). Each ID has 26 lowercase characters, which encode a 48-bit timestamp in milliseconds
+/// and 80 random bits in Crockford's base 32. The IDs are valid as run names and command IDs.
 /// </summary>
 public static class CommandId
 {

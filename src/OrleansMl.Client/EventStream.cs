@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>One connection's Server-Sent Events, read one by one.</summary>
+/// <summary>Reads the Server-Sent Events of one connection, one at a time.</summary>
 internal sealed class EventStream : IAsyncDisposable
 {
     private readonly GatewayCall _call;
@@ -36,12 +36,12 @@ internal sealed class EventStream : IAsyncDisposable
     private string? LastEventId => _parser.LastEventId is { Length: > 0 } id ? id : null;
 
     /// <summary>Streams events, reconnecting as needed, until the reader stops.</summary>
-    /// <param name="transport">Connects.</param>
+    /// <param name="transport">The transport that opens the connections.</param>
     /// <param name="call">The request that opens the stream.</param>
     /// <param name="resumes">Whether a new connection resumes after the last event instead of starting over.</param>
-    /// <param name="isFinal">Whether an error event is thrown; other errors are retried.</param>
+    /// <param name="isFinal">A function that returns true if an error event should be thrown as an exception, or false if the stream should be reopened.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    /// <exception cref="OrleansMlException">A final error, or too many consecutive connections broke without an event.</exception>
+    /// <exception cref="OrleansMlException">The server sent an error that is not retried, or too many consecutive connections broke without an event.</exception>
     public static async IAsyncEnumerable<(EventStream Stream, SseItem<byte[]> Item)> FollowAsync(
         GatewayTransport transport,
         GatewayCall call,
@@ -111,7 +111,7 @@ internal sealed class EventStream : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads the next event; null when the connection ended or broke, which <see cref="FollowAsync"/> handles.</summary>
+    /// <summary>Reads the next event, or returns null if the connection ended or broke. <see cref="FollowAsync"/> handles a closed connection.</summary>
     private async Task<SseItem<byte[]>?> ReadAsync()
     {
         try

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansMl.Client;
 
-/// <summary>Downloads to a temporary file next to the target, verifies it and moves it into place. Restarts after a broken connection.</summary>
+/// <summary>Downloads to a temporary file next to the target, verifies it and moves it into place. The download restarts after a broken connection.</summary>
 internal sealed class FileDownload(GatewayTransport transport, GatewayCall call, string path)
 {
     private const int BufferBytes = 1 << 20;

@@ -1,20 +1,20 @@
 namespace OrleansMl.Client;
 
 /// <summary>
-/// One gateway call, which may take several attempts. It is read-only or carries an idempotency key, unless
+/// One gateway call, which may take several attempts. The call is read-only or carries an idempotency key, unless
 /// <see cref="IsRepeatable"/> is false.
 /// </summary>
 /// <param name="Method">The method.</param>
 /// <param name="Path">The path and query relative to the endpoint, without a leading slash.</param>
 internal sealed record GatewayCall(HttpMethod Method, string Path)
 {
-    /// <summary>Creates the body for each attempt; null if there is none.</summary>
+    /// <summary>A function that creates the body for each attempt, or null if the call has no body.</summary>
     public Func<HttpContent>? Content { get; init; }
 
-    /// <summary>Media type wanted.</summary>
+    /// <summary>The media type that the response should have.</summary>
     public string Accept { get; init; } = "application/json";
 
-    /// <summary>Value of <c>Last-Event-ID</c>, for streams of events.</summary>
+    /// <summary>The value of the <c>Last-Event-ID</c> header, with which an event stream resumes.</summary>
     public string? LastEventId { get; init; }
 
     /// <summary>Whether to return as soon as the response headers arrive, leaving the body to the caller.</summary>
@@ -23,10 +23,10 @@ internal sealed record GatewayCall(HttpMethod Method, string Path)
     /// <summary>Whether <see cref="OrleansMlClientOptions.TransferTimeout"/> applies, both per attempt and in total.</summary>
     public bool Transfer { get; init; }
 
-    /// <summary>The bearer token of this call; empty: none; null: the client's API key.</summary>
+    /// <summary>The bearer token of this call. An empty string sends no token, and null sends the client's API key.</summary>
     public string? Token { get; init; }
 
-    /// <summary>The long-polling time requested of the gateway; added to the timeouts.</summary>
+    /// <summary>The long-polling time requested of the gateway, which is added to the call's timeouts.</summary>
     public TimeSpan Waits { get; init; }
 
     /// <summary>Whether the call can be retried after an attempt that may have been executed.</summary>

@@ -5,12 +5,12 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Client;
 
-/// <summary>Bodies of requests.</summary>
+/// <summary>Creates request bodies.</summary>
 internal static class GatewayContent
 {
     private static readonly MediaTypeHeaderValue JsonType = new("application/json");
 
-    /// <summary>Serializes once, for all attempts.</summary>
+    /// <summary>Serializes a value as JSON once, and reuses the bytes for all attempts.</summary>
     public static Func<HttpContent> Json<T>(T value) =>
         Bytes(JsonSerializer.SerializeToUtf8Bytes(value, ContractsJson.Options), JsonType);
 

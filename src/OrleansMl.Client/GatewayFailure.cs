@@ -27,8 +27,8 @@ internal static class GatewayFailure
             );
 
     /// <summary>
-    /// The delay that the server requests; null: none. If <c>Retry-After</c> is a date, the delay is measured from the response's
-    /// <c>Date</c> header, because the client's clock may be wrong.
+    /// Returns the retry delay that the server requests, or null if the server requests no delay. If <c>Retry-After</c> is a date, the
+    /// delay is measured from the response's <c>Date</c> header, because the client's clock may be wrong.
     /// </summary>
     public static TimeSpan? RetryAfter(HttpResponseMessage response, TimeProvider time)
     {
@@ -86,7 +86,7 @@ internal static class GatewayFailure
     private static string Text(ApiError error) =>
         error.TraceId is null ? error.Error : $"{error.Error} (trace {error.TraceId})";
 
-    /// <summary>Parses an error response's body; returns null if the body is not a gateway error.</summary>
+    /// <summary>Parses an error response's body, or returns null if the body is not a gateway error.</summary>
     public static ApiError? Parse(ReadOnlySpan<byte> body)
     {
         try

@@ -89,7 +89,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
         transport.SendAsync<T>(Call(HttpMethod.Put) with { Content = content }, cancellationToken);
 
     /// <summary>Downloads a file, checked against its SHA-256.</summary>
-    /// <returns>Its size in bytes.</returns>
+    /// <returns>The file's size in bytes.</returns>
     public Task<long> DownloadAsync(string file, CancellationToken cancellationToken) =>
         new FileDownload(
             transport,
@@ -129,7 +129,7 @@ internal sealed class GatewayPath(GatewayTransport transport, string root)
         }
     }
 
-    /// <summary>Streams a resource's states, from the current to the final one.</summary>
+    /// <summary>Streams a resource's current state and each later state, up to its final state.</summary>
     public async IAsyncEnumerable<T> FollowAsync<T>(
         Func<T, long> revisionOf,
         Func<T, bool> hasEnded,

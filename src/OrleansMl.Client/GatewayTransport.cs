@@ -11,8 +11,8 @@ using Polly.Timeout;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// Sends calls to a cluster. The pipeline, outermost first: a total timeout; retries with jittered exponential back-off, or
-/// immediately at the next endpoint; a timeout per attempt. Thread-safe.
+/// Sends calls to a cluster. Each call passes through a total timeout, a retry strategy and a timeout per attempt, in that order. A retry
+/// goes to the next endpoint immediately, or waits with jittered exponential back-off. Instances are thread-safe.
 /// </summary>
 internal sealed class GatewayTransport : IDisposable
 {

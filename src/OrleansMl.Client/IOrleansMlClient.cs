@@ -20,7 +20,7 @@ using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
 
-/// <summary>The operations of <see cref="OrleansMlClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="OrleansMlClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IOrleansMlClient
 {
     /// <inheritdoc cref="OrleansMlClient.Datasets"/>

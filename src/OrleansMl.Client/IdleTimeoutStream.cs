@@ -1,6 +1,9 @@
 namespace OrleansMl.Client;
 
-/// <summary>A read-only stream that fails when nothing arrives for a while: the sender of a stream of events may be gone without closing its connection.</summary>
+/// <summary>
+/// A read-only stream that fails when nothing arrives within a time limit. The limit is needed because the sender of an event stream may
+/// fail without closing its connection.
+/// </summary>
 internal sealed class IdleTimeoutStream(Stream inner, TimeSpan limit, TimeProvider timeProvider)
     : Stream
 {

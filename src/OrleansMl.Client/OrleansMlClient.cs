@@ -23,8 +23,9 @@ using OrleansMl.Contracts.Operations;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// A typed client for a cluster's gateways. Create one instance and share it: it is thread-safe and pools its connections. Calls that
-/// get no response are retried, at the next endpoint first. Commands carry IDs, so a retry never executes a command twice.
+/// A typed client for a cluster's gateways. Create one client and share it, because the client is thread-safe and pools its connections. A
+/// call that gets no response is retried, starting with the next endpoint. Each command carries an idempotency key, so a retry never
+/// executes the command twice.
 /// </summary>
 /// <example>
 /// <code>
@@ -39,7 +40,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     private readonly InferenceClient _inference;
 
     /// <summary>Creates a client for one gateway, with default options.</summary>
-    /// <exception cref="InvalidInputException">The address is not an http or https one.</exception>
+    /// <exception cref="InvalidInputException">The address is not an http or https URL.</exception>
     public OrleansMlClient(string endpoint)
         : this(
             new OrleansMlClientOptions
@@ -49,7 +50,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         ) { }
 
     /// <summary>Creates a client.</summary>
-    /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
+    /// <exception cref="InvalidInputException">An option is out of range. The error message names the option.</exception>
     public OrleansMlClient(OrleansMlClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -77,83 +78,89 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Federated = new FederatedClient(_transport);
     }
 
-    /// <summary>Datasets: import, list, show, preview, delete.</summary>
+    /// <summary>The client that imports, lists, gets, previews and deletes datasets.</summary>
     public DatasetsClient Datasets { get; }
 
-    /// <summary>Feature views: save, find, read, delete.</summary>
+    /// <summary>The client that saves, finds, reads and deletes feature views.</summary>
     public FeaturesClient Features { get; }
 
-    /// <summary>Labelings: save, analyze, apply, delete.</summary>
+    /// <summary>The client that saves, analyzes, applies and deletes labelings (sets of labeling functions).</summary>
     public LabelingsClient Labelings { get; }
 
-    /// <summary>Manual labels: active learning, agreement, review, import, export.</summary>
+    /// <summary>The client for manual labeling, which covers active learning, annotator agreement, review, import and export.</summary>
     public ManualLabelsClient ManualLabels { get; }
 
-    /// <summary>Training runs: submit, watch, cancel, resume, compare.</summary>
+    /// <summary>The client that submits, watches, cancels, resumes and compares training runs.</summary>
     public RunsClient Runs { get; }
 
-    /// <summary>Lists experiments and compares their runs.</summary>
+    /// <summary>The client that lists experiments and compares their runs.</summary>
     public ExperimentsClient Experiments { get; }
 
-    /// <summary>The model registry: versions, aliases, import, download.</summary>
+    /// <summary>The client for the model registry, which manages versions and aliases, and imports and downloads models.</summary>
     public ModelsClient Models { get; }
 
-    /// <summary>Pipelines of several models: save, check, list, show.</summary>
+    /// <summary>The client that saves, validates, lists and gets pipelines of several models.</summary>
     public PipelinesClient Pipelines { get; }
 
-    /// <summary>Topics, consumer groups and subscriptions.</summary>
+    /// <summary>The client for event topics and their consumer groups and subscriptions.</summary>
     public TopicsClient Topics { get; }
 
-    /// <summary>Loaded model versions and their statistics.</summary>
+    /// <summary>The client that loads and unloads model versions and reads their serving statistics.</summary>
     public RepositoryClient Repository { get; }
 
-    /// <summary>API keys and the audit log.</summary>
+    /// <summary>The client that manages API keys and reads the audit log.</summary>
     public KeysClient Keys { get; }
 
-    /// <summary>Projects, their quotas and shares.</summary>
+    /// <summary>The client that manages projects, their quotas and the resources that they share.</summary>
     public ProjectsClient Projects { get; }
 
-    /// <summary>Tokens with which an Orleans client calls grains.</summary>
+    /// <summary>The client that issues access tokens, which authenticate an Orleans client's grain calls.</summary>
     public TokensClient Tokens { get; }
 
-    /// <summary>Long-running inference: batch scoring and requests that take minutes.</summary>
+    /// <summary>The client for long-running inference jobs, which score whole datasets or run requests that take minutes.</summary>
     public JobsClient Jobs { get; }
 
-    /// <summary>Flows: workflows triggered by schedules, new data, alerts and other flows.</summary>
+    /// <summary>The client for flows, which are workflows triggered by schedules, new data, alerts and other flows.</summary>
     public FlowsClient Flows { get; }
 
-    /// <summary>Schedules: batch scoring at the times of a cron expression.</summary>
+    /// <summary>The client for schedules, which run batch scoring at the times that a cron expression specifies.</summary>
     public SchedulesClient Schedules { get; }
 
-    /// <summary>Model reports: compute, read, compare.</summary>
+    /// <summary>The client that computes, reads and compares model reports.</summary>
     public ReportsClient Reports { get; }
 
-    /// <summary>Background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
+    /// <summary>The client that manages background tasks, such as dataset imports and custom tasks registered on the silos.</summary>
     public WorkClient Work { get; }
 
-    /// <summary>Your own scripts and notebooks, run as tasks.</summary>
+    /// <summary>The client that runs your own scripts and notebooks on the cluster, as tasks.</summary>
     public CodeClient Code { get; }
 
-    /// <summary>Federated jobs: training on devices.</summary>
+    /// <summary>The client for federated jobs, which train a model on devices.</summary>
     public FederatedClient Federated { get; }
 
-    /// <summary>Runs models on tensors.</summary>
+    /// <summary>The client that runs models on tensors.</summary>
     public IInferenceClient Inference => _inference;
 
     internal GatewayTransport Transport => _transport;
 
-    /// <summary>Returns a client for a model's predictions.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
+    /// <summary>Returns a client that requests predictions from one model.</summary>
+    /// <param name="name">The model's name.</param>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. The default is the version with the alias <c>champion</c>, or the
+    /// newest version if that alias is not set.
+    /// </param>
     public ModelClient Model(string name, string? reference = null) =>
         new(_transport, _inference, Models, name, reference);
 
     /// <summary>
     /// Returns a typed client for a model: each property of <typeparamref name="TIn"/> is an input, and each property of
-    /// <typeparamref name="TOut"/> is an output. Sends no request.
+    /// <typeparamref name="TOut"/> is an output. Creating the client sends no request to the cluster.
     /// </summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the model's traffic policy decides.</param>
+    /// <param name="name">The model's name.</param>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the model's traffic policy chooses the
+    /// version.
+    /// </param>
     [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public TypedModel<TIn, TOut> Model<TIn, TOut>(string name, string? reference = null) =>
@@ -165,8 +172,11 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         _transport.At("api/v1/status").GetAsync<ClusterStatus>(cancellationToken);
 
     /// <summary>Gets metrics over time, such as a model's requests, errors and latency.</summary>
-    /// <param name="scope">The kind of subject.</param>
-    /// <param name="name">The model, silo or project; null for all that the caller may read and that have values in the range.</param>
+    /// <param name="scope">The kind of resource whose metrics are returned.</param>
+    /// <param name="name">
+    /// The name of the model, silo or project. If the name is null, the result covers every one that the caller may read and that has
+    /// metrics in the time range.
+    /// </param>
     /// <param name="range">How far back the history reaches.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The model or project was not found, or the cluster did not respond.</exception>
@@ -196,11 +206,11 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     }
 
     /// <summary>Gets the upstream or downstream lineage of a resource.</summary>
-    /// <param name="kind"><c>data</c>, <c>feature</c>, <c>model</c>, <c>work</c> or <c>file</c>.</param>
-    /// <param name="name">Its name: <c>fashion@3</c>, <c>fashion@champion</c>, an id, a SHA-256.</param>
-    /// <param name="from">Whether to return the resources derived from it (downstream) instead of its sources.</param>
+    /// <param name="kind">The kind of resource: <c>data</c>, <c>feature</c>, <c>model</c>, <c>work</c> or <c>file</c>.</param>
+    /// <param name="name">The resource's name, such as <c>fashion@3</c> or <c>fashion@champion</c>, or its ID or SHA-256 hash.</param>
+    /// <param name="from">True to return what was derived from the resource (downstream), or false to return the resource's sources (upstream).</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<LineageSnapshot> LineageAsync(
         string kind,
         string name,
@@ -213,12 +223,15 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
             .With("from", from ? true : null)
             .GetAsync<LineageSnapshot>(cancellationToken);
 
-    /// <summary>Finishes an upgrade once all silos run the new release. A rollback is no longer possible afterwards. Idempotent.</summary>
-    /// <exception cref="OrleansMlException">A silo runs another release, or the cluster did not respond.</exception>
+    /// <summary>
+    /// Finishes an upgrade once all silos run the new release. After an upgrade is finished, the cluster can no longer be rolled back to
+    /// the previous release. Repeating the call has no further effect.
+    /// </summary>
+    /// <exception cref="OrleansMlException">A silo runs a different release, or the cluster did not respond.</exception>
     public Task<ClusterStatus> FinishUpgradeAsync(CancellationToken cancellationToken = default) =>
         _transport.At("api/v1/upgrade/finish").PostAsync<ClusterStatus>(cancellationToken);
 
-    /// <summary>Waits until a gateway can serve, at most <see cref="OrleansMlClientOptions.Timeout"/>.</summary>
+    /// <summary>Waits until a gateway is ready to serve requests, for no longer than <see cref="OrleansMlClientOptions.Timeout"/>.</summary>
     /// <exception cref="OrleansMlException">No gateway became ready in time.</exception>
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
     {

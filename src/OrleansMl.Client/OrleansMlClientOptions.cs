@@ -8,12 +8,12 @@ using OrleansMl.Contracts;
 
 namespace OrleansMl.Client;
 
-/// <summary>How an <see cref="OrleansMlClient"/> reaches a cluster.</summary>
+/// <summary>The options with which an <see cref="OrleansMlClient"/> connects to a cluster.</summary>
 public sealed class OrleansMlClientOptions
 {
     /// <summary>
-    /// Base addresses of one cluster's gateways. Default: <c>http://127.0.0.1:8080</c>. With several, a call that gets no response fails
-    /// over to the next endpoint immediately, so callers do not notice a killed silo.
+    /// The base addresses of one cluster's gateways. The default endpoint is <c>http://127.0.0.1:8080</c>. If you list several endpoints, a
+    /// call that gets no response fails over to the next endpoint immediately, so callers do not notice a silo failure.
     /// </summary>
     public IReadOnlyList<Uri> Endpoints { get; set; } = [new("http://127.0.0.1:8080")];
 
@@ -24,68 +24,77 @@ public sealed class OrleansMlClientOptions
     public EndpointDiscovery Discovery { get; set; }
 
     /// <summary>
-    /// The age at which a call triggers a background refresh of the endpoint list. Default: 5 s, about the time a silo takes to join. A
-    /// failed call triggers a refresh immediately.
+    /// How old the endpoint list may become before the next call refreshes it in the background. The default refresh interval is 5 s, which
+    /// is about the time that a silo takes to join the cluster. A failed call refreshes the endpoint list immediately.
     /// </summary>
     public TimeSpan DiscoveryInterval { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>API key, sent as a bearer token. Default: none. A local cluster without API keys needs no key.</summary>
+    /// <summary>The API key, which is sent as a bearer token. By default, no key is sent, which works for a local cluster that has no API keys.</summary>
     public string? ApiKey { get; set; }
 
     /// <summary>
-    /// The timeout for one call, including all attempts. Default: 60 s, twice a generous estimate of the time to detect and replace a
-    /// dead silo. Uploads, downloads and watches use <see cref="TransferTimeout"/> instead.
+    /// The timeout for one call, including all attempts. The default timeout is 60 s, at least twice the time that the cluster is expected
+    /// to need to detect and replace a failed silo. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open
+    /// event stream is limited only by <see cref="StreamIdleTimeout"/>.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The timeout for one attempt. Default: 10 s. A smaller value fails over from a hung silo sooner, but times out on slow models and
-    /// cold starts.
+    /// The timeout for one attempt. The default attempt timeout is 10 s. With a shorter attempt timeout, the client fails over from a hung
+    /// silo sooner, but calls to slow models and cold starts may time out.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The timeout for an upload or download. Default: 1 hour, enough for a few GB over a slow connection.</summary>
+    /// <summary>The timeout for an upload or download. The default transfer timeout is 1 hour, enough for a few GB over a slow connection.</summary>
     public TimeSpan TransferTimeout { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// The idle time after which an event stream is considered dead and reopened. Default: 45 s; gateways send a heartbeat every 15 s.
+    /// The idle time after which an event stream is considered dead and reopened. The default idle timeout is 45 s, three times the 15 s
+    /// interval at which gateways send a heartbeat.
     /// </summary>
     public TimeSpan StreamIdleTimeout { get; set; } = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// The maximum number of retries per call. Default: 12. With the default delays, 12 retries give the cluster enough time to recover
-    /// from a silo failure.
+    /// The maximum number of retries per call. By default, a call is retried up to 12 times. With the default delays, 12 retries give the
+    /// cluster enough time to recover from a silo failure.
     /// </summary>
     public int MaxRetries { get; set; } = 12;
 
     /// <summary>
-    /// The median delay before the first retry at the same endpoint. It grows exponentially, with jitter, so that callers of a recovering
-    /// silo do not retry all at once. Default: 200 ms.
+    /// The median delay before the first retry at the same endpoint. The retry delay grows exponentially and has random jitter, so that the
+    /// callers of a recovering silo do not all retry at once. The default delay before the first retry is 200 ms.
     /// </summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The maximum retry delay. A server's <c>Retry-After</c> can exceed it. Default: 5 s.</summary>
+    /// <summary>
+    /// The maximum retry delay. If a server's <c>Retry-After</c> header requests a delay longer than the maximum retry delay, the server's
+    /// delay applies. The default maximum delay is 5 s.
+    /// </summary>
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Hedging: slow inference calls are also sent to another endpoint. Default: off, since it adds load; enable it where tail latency
-    /// matters more.
+    /// The options for hedging, which sends a copy of a slow inference call to another endpoint. Hedging is off by default, because it adds
+    /// load. Enable hedging if tail latency matters more than the extra load.
     /// </summary>
     public HedgingOptions? Hedging { get; set; }
 
-    /// <summary>The circuit breaker, with which inference calls temporarily avoid an unresponsive endpoint. Default: on; null: off.</summary>
+    /// <summary>
+    /// The options for the circuit breaker, which temporarily keeps inference calls away from an unresponsive endpoint. The circuit breaker
+    /// is on by default, and null turns it off.
+    /// </summary>
     public BreakerOptions? Breaker { get; set; } = new();
 
-    /// <summary>The maximum size of a response read into memory, in bytes. Default: 256 MiB, far more than a batch of predictions needs.</summary>
+    /// <summary>The maximum size of a response read into memory, in bytes. The default size limit is 256 MiB, far more than a batch of predictions needs.</summary>
     public long MaxResponseBytes { get; set; } = 256L << 20;
 
     /// <summary>
-    /// The encoding of tensors over HTTP. Default: binary, which needs a fraction of JSON's CPU time at both ends. The binary encoding
-    /// preserves NaN and infinity in outputs. The gateway rejects non-finite inputs. gRPC and grains always use binary.
+    /// The encoding of tensors over HTTP. The default encoding is binary, which needs much less CPU time than JSON on the client and on the
+    /// server. The binary encoding preserves NaN and infinity in outputs. The gateway rejects NaN and infinity in an input unless the
+    /// model's signature allows those values. Calls over gRPC or through grains always use the binary encoding.
     /// </summary>
     public TensorFormat TensorFormat { get; set; } = TensorFormat.Binary;
 
-    /// <summary>Where the client logs. Default: nowhere.</summary>
+    /// <summary>The logger factory through which the client logs. By default, the client logs nothing.</summary>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 
     /// <summary>The clock for timeouts and delays.</summary>
@@ -94,17 +103,17 @@ public sealed class OrleansMlClientOptions
     /// <summary>The random number generator for retry jitter. The generator does not need to be thread-safe.</summary>
     public Random Random { get; set; } = new();
 
-    /// <summary>Called before each retry; it must not block.</summary>
+    /// <summary>A callback that runs before each retry and must not block.</summary>
     public Action<RetryNotice>? OnRetry { get; set; }
 
     /// <summary>
-    /// A custom HTTP handler, for example with its own certificates. Default: a pooled handler. The client does not dispose a handler set
-    /// here.
+    /// A custom HTTP handler, for example with its own certificates. By default, the client creates a handler that pools connections. The
+    /// client does not dispose a custom handler.
     /// </summary>
     public HttpMessageHandler? MessageHandler { get; set; }
 
     /// <summary>Checks the values.</summary>
-    /// <exception cref="InvalidInputException">One is out of range; the message names it.</exception>
+    /// <exception cref="InvalidInputException">An option is out of range. The error message names the option.</exception>
     internal void Validate()
     {
         if (Endpoints is not { Count: > 0 })
@@ -162,7 +171,7 @@ public sealed class OrleansMlClientOptions
             EnableMultipleHttp2Connections = true,
         };
 
-    /// <summary>Where the list of endpoints comes from; null: it is configured.</summary>
+    /// <summary>Returns the source that discovers endpoints, or null if only the configured endpoints are used.</summary>
     internal IEndpointSource? Source(HttpMessageInvoker http, bool isGrpc) =>
         Discovery switch
         {

@@ -9,37 +9,37 @@ public static class OrleansMlErrorCodes
     /// <summary>The named resource does not exist.</summary>
     public const string NotFound = "not_found";
 
-    /// <summary>A version is in use, an expected value is stale, or an ID is taken.</summary>
+    /// <summary>The request conflicts with the current state: a version is still in use, an expected revision is out of date, or an ID is already taken.</summary>
     public const string Conflict = "conflict";
 
-    /// <summary>Data, a model file or a tensor that can't be used.</summary>
+    /// <summary>The request's data, model file or tensor is invalid.</summary>
     public const string InvalidInput = "invalid_input";
 
-    /// <summary>A training configuration with errors; the exception's details name them.</summary>
+    /// <summary>A configuration document, such as a training configuration, has errors, which are listed in the exception's details.</summary>
     public const string InvalidConfiguration = "invalid_config";
 
-    /// <summary>A bounded queue is full.</summary>
+    /// <summary>The cluster rejected the request because a queue is full.</summary>
     public const string Overloaded = "overloaded";
 
     /// <summary>
-    /// A rate limit of the key, model or address was reached. Before throwing, the client waits for <c>Retry-After</c> and retries, unless
-    /// the wait would exceed the call's timeout.
+    /// The rate limit of the API key, the model or the caller's address was reached. Before throwing, the client waits for
+    /// <c>Retry-After</c> and retries, unless the wait would exceed the call's timeout.
     /// </summary>
     public const string RateLimited = "rate_limited";
 
-    /// <summary>The daily or monthly quota of the key or model is exhausted.</summary>
+    /// <summary>The daily or monthly quota of the API key or model is exhausted.</summary>
     public const string QuotaExceeded = "quota_exceeded";
 
-    /// <summary>No endpoint could be reached, or the cluster can't serve this now.</summary>
+    /// <summary>No endpoint could be reached, or the cluster can't serve the request at the moment.</summary>
     public const string Unavailable = "unavailable";
 
-    /// <summary>No response arrived in time; a command may have been executed.</summary>
+    /// <summary>No response arrived in time, but the cluster may have executed the command anyway.</summary>
     public const string Timeout = "timeout";
 
     /// <summary>A task that the client waited for failed or was cancelled.</summary>
     public const string TaskFailed = "task_failed";
 
-    /// <summary>A request in a stream failed; the protocol provides a message, but no code.</summary>
+    /// <summary>A request in a gRPC stream failed. The streaming protocol provides an error message but no specific error code.</summary>
     public const string StreamedError = "streamed_error";
 
     /// <summary>The response is not from a gateway: another server is listening at the address.</summary>

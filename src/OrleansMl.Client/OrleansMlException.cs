@@ -33,21 +33,21 @@ public sealed class OrleansMlException : Exception
         Details = details ?? [];
     }
 
-    /// <summary>The HTTP status of the response; null if no endpoint responded.</summary>
+    /// <summary>The HTTP status of the response, or null if no endpoint responded.</summary>
     public HttpStatusCode? Status { get; }
 
-    /// <summary>A stable, machine-readable error code; see docs/reference/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
+    /// <summary>A stable, machine-readable error code. For the list of error codes, see docs/reference/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
     public string Code { get; }
 
-    /// <summary>A stable identifier more specific than the code, if the gateway provides one; otherwise null.</summary>
+    /// <summary>A stable identifier of the error's cause that is more specific than <see cref="Code"/>, or null if the gateway provides no such identifier.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The delay that the cluster requested before a retry; null: none.</summary>
+    /// <summary>The delay that the cluster requested before a retry, or null if the cluster requested no delay.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>How far the call progressed.</summary>
     internal CallFailure Failure { get; init; }
 
-    /// <summary>The location of each error in a training configuration; empty for other errors.</summary>
+    /// <summary>The location of each error in an invalid configuration document. The list is empty for other kinds of failure.</summary>
     public IReadOnlyList<ApiErrorDetail> Details { get; }
 }

@@ -5,10 +5,10 @@ namespace OrleansMl.Client;
 /// <summary>The names under which the client publishes traces and metrics, for OpenTelemetry's <c>AddSource</c> and <c>AddMeter</c>.</summary>
 public static class OrleansMlTelemetry
 {
-    /// <summary>The source of one span per call, which covers all of the call's attempts.</summary>
+    /// <summary>The name of the client's activity source, which emits one span per call. A call's span covers all of its attempts.</summary>
     public const string ActivitySourceName = "OrleansMl.Client";
 
-    /// <summary>The meter of prediction latency, retries, hedges and circuit breakers.</summary>
+    /// <summary>The name of the meter that reports prediction latency, retries, hedges and circuit breakers.</summary>
     public const string MeterName = "OrleansMl.Client";
 
     internal static ActivitySource Source { get; } = new(ActivitySourceName);

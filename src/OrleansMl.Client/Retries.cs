@@ -11,7 +11,7 @@ internal sealed class Retries(OrleansMlClientOptions options)
     /// <summary>Formats a number of attempts for a message.</summary>
     public static string Count(int tries) => tries == 1 ? "1 attempt" : $"{tries} attempts";
 
-    /// <summary>The jitter's next number, 0 to 1.</summary>
+    /// <summary>Returns the next random number for retry jitter, from 0 to 1.</summary>
     public double NextRandom()
     {
         lock (_gate)
@@ -20,8 +20,8 @@ internal sealed class Retries(OrleansMlClientOptions options)
 
     /// <summary>Creates the Polly retry strategy.</summary>
     /// <param name="isWorthIt">Whether an outcome should be retried.</param>
-    /// <param name="delay">The delay before the retry; null: from the options.</param>
-    /// <param name="notice">Called before a retry; returns the last attempt's failure.</param>
+    /// <param name="delay">The delay before the retry, or null to derive the delay from the options.</param>
+    /// <param name="notice">A function that is called before a retry and returns the last attempt's failure.</param>
     public RetryStrategyOptions<T> Strategy<T>(
         Func<ResilienceContext, Outcome<T>, bool> isWorthIt,
         Func<ResilienceContext, Outcome<T>, TimeSpan?> delay,

@@ -7,7 +7,10 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Code;
 
-/// <summary>Runs your own code on the cluster and reads its output. Use <see cref="WorkClient"/> to watch or cancel the task and to download its files.</summary>
+/// <summary>
+/// Runs your own code on the cluster and reads its output. Use <see cref="WorkClient"/> to watch or cancel the task that runs the code, and
+/// to download the task's files.
+/// </summary>
 public sealed class CodeClient : ICodeClient
 {
     // The document is shown to people, and is never embedded in HTML without encoding.
@@ -23,7 +26,7 @@ public sealed class CodeClient : ICodeClient
 
     /// <summary>Uploads a file or a folder. The upload of a folder leaves out hidden files, caches, virtual environments and files that match <c>.omlignore</c>.</summary>
     /// <exception cref="FileNotFoundException">The path does not exist.</exception>
-    /// <exception cref="OrleansMlException">The caller may not run code, the code is too large, or no response.</exception>
+    /// <exception cref="OrleansMlException">The caller lacks permission to run code, the code is too large, or the cluster did not respond.</exception>
     public async Task<CodeUpload> UploadAsync(
         string path,
         CancellationToken cancellationToken = default
@@ -51,15 +54,18 @@ public sealed class CodeClient : ICodeClient
     }
 
     /// <summary>Uploads a Python script, a C# file-based program or a folder, and submits a task that runs it.</summary>
-    /// <exception cref="OrleansMlException">The caller may not run code, an option is invalid, or no response.</exception>
+    /// <exception cref="OrleansMlException">The caller lacks permission to run code, an option is invalid, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> SubmitScriptAsync(
         string path,
         ScriptOptions? options = null,
         CancellationToken cancellationToken = default
     ) => SubmitAsync("script", path, options ?? new ScriptOptions(), cancellationToken);
 
-    /// <summary>Uploads a Jupyter notebook, or a folder with one, and submits a task that runs it. The task's file <see cref="NotebookTasks.ExecutedFile"/> holds the executed notebook.</summary>
-    /// <exception cref="OrleansMlException">The caller may not run code, the notebook or an option is invalid, or no response.</exception>
+    /// <summary>
+    /// Uploads a Jupyter notebook, or a folder with one, and submits a task that runs it. The task saves the executed notebook as the
+    /// output file <see cref="NotebookTasks.ExecutedFile"/>.
+    /// </summary>
+    /// <exception cref="OrleansMlException">The caller lacks permission to run code, the notebook or an option is invalid, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> SubmitNotebookAsync(
         string path,
         NotebookOptions? options = null,
@@ -67,14 +73,14 @@ public sealed class CodeClient : ICodeClient
     ) => SubmitAsync(NotebookTasks.Kind, path, options ?? new NotebookOptions(), cancellationToken);
 
     /// <summary>Reads the output that a script or notebook has written so far, over all its attempts.</summary>
-    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
+    /// <exception cref="OrleansMlException">The task does not exist, or the cluster did not respond.</exception>
     public IAsyncEnumerable<TaskLogPage> ReadLogsAsync(
         string work,
         CancellationToken cancellationToken = default
     ) => ReadAsync(work, follow: false, cancellationToken);
 
     /// <summary>Streams the output of a script or notebook from its beginning until the task ends.</summary>
-    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
+    /// <exception cref="OrleansMlException">The task does not exist, or the cluster did not respond.</exception>
     public IAsyncEnumerable<TaskLogPage> FollowLogsAsync(
         string work,
         CancellationToken cancellationToken = default

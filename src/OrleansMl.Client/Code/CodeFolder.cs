@@ -22,7 +22,7 @@ internal static class CodeFolder
     ];
     private static readonly string[] DefaultEntries = ["main.py", "__main__.py"];
 
-    /// <summary>Returns the file that runs if the caller names none.</summary>
+    /// <summary>Returns the file that runs if the caller does not name a file.</summary>
     public static string FindEntry(string path)
     {
         if (!Directory.Exists(path))

@@ -5,48 +5,57 @@ namespace OrleansMl.Client.Code;
 /// <summary>The options that scripts and notebooks share.</summary>
 public record CodeRunOptions
 {
-    /// <summary>The file to run, as a path within the folder. Default: the file itself, or a folder's <c>main.py</c> or <c>__main__.py</c>.</summary>
+    /// <summary>
+    /// The file to run, as a path within the uploaded folder. The default entry file is the folder's <c>main.py</c> or <c>__main__.py</c>,
+    /// or the uploaded file if you upload a single file.
+    /// </summary>
     public string? Entry { get; init; }
 
-    /// <summary>Named values for the code.</summary>
+    /// <summary>The parameters that are passed to the script or notebook, by name.</summary>
     public JsonObject Parameters { get; init; } = [];
 
-    /// <summary>Maps names to dataset versions such as <c>orders@3</c>. The code finds each dataset in <c>OML_DATA_DIR</c> as <c>NAME.parquet</c>.</summary>
+    /// <summary>
+    /// The datasets that the code reads, as a map from a name that you choose to a dataset version such as <c>orders@3</c>. Each dataset is
+    /// written as <c>NAME.parquet</c> to the folder that the environment variable <c>OML_DATA_DIR</c> names.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Datasets { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The name of an additional column with each row's split; null adds none.</summary>
+    /// <summary>The name of a column to add to each dataset, which holds the row's split (train, validation or test). If the name is null, no column is added.</summary>
     public string? SplitColumn { get; init; }
 
-    /// <summary>One of the environments that the operator has configured. Default <c>default</c>.</summary>
+    /// <summary>
+    /// The name of the environment in which the code runs, one of those that the cluster's operator has configured. The default is the
+    /// environment named <c>default</c>.
+    /// </summary>
     public string? Environment { get; init; }
 
-    /// <summary><c>cpu</c> (default), <c>cuda</c> or <c>auto</c>.</summary>
+    /// <summary>The type of device on which the code runs: <c>cpu</c> (the default), <c>cuda</c> or <c>auto</c>.</summary>
     public string? Accelerator { get; init; }
 
-    /// <summary>Labels that the silo must have.</summary>
+    /// <summary>The labels that a silo must have to be chosen to run the code.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The time limit of each attempt, rounded up to seconds. Default: the silo's limit.</summary>
+    /// <summary>The time limit of each attempt, rounded up to seconds. By default, the limit configured on the silo applies.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>The memory limit of each worker, such as <c>4GiB</c>. Default: the silo's limit.</summary>
+    /// <summary>The memory limit of each worker, such as <c>4GiB</c>. By default, the limit configured on the silo applies.</summary>
     public string? Memory { get; init; }
 
     /// <summary>The number of retries if the code fails, 0 to 20.</summary>
     public int Retries { get; init; }
 
-    /// <summary>The task's ID. To run in a project, prefix the ID with the project's name, as in <c>shop.report-1</c>. Default: a new ID.</summary>
+    /// <summary>The task's ID. To run the task in a project, prefix the ID with the project's name, as in <c>shop.report-1</c>. By default, a new ID is generated.</summary>
     public string? WorkId { get; init; }
 
-    /// <summary>The priority, -100 to 100; higher values run sooner.</summary>
+    /// <summary>The scheduling priority, from -100 to 100. Work with a higher priority runs sooner.</summary>
     public int Priority { get; init; }
 
-    /// <summary>How long the task and its files are kept after it ends. Default 7 days.</summary>
+    /// <summary>How long the task and its files are kept after it ends. By default, the task is kept for 7 days.</summary>
     public TimeSpan? KeepFor { get; init; }
 
-    /// <summary>Returns the task's document.</summary>
+    /// <summary>Returns these options as the JSON document that defines the task.</summary>
     /// <param name="code">The ID of the uploaded code.</param>
     /// <param name="entry">The file to run.</param>
     public virtual JsonObject ToDocument(string code, string entry)

@@ -2,7 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Client.Code;
 
-/// <summary>How to run a Jupyter notebook. Its <see cref="CodeRunOptions.Parameters"/> are assigned in a cell after the one tagged <c>parameters</c>.</summary>
+/// <summary>
+/// Options for running a Jupyter notebook. The values in <see cref="CodeRunOptions.Parameters"/> are assigned in a new cell, which is
+/// inserted after the cell tagged <c>parameters</c>.
+/// </summary>
 public sealed record NotebookOptions : CodeRunOptions
 {
     /// <summary>Creates the default options.</summary>
@@ -12,10 +15,10 @@ public sealed record NotebookOptions : CodeRunOptions
     public NotebookOptions(CodeRunOptions shared)
         : base(shared) { }
 
-    /// <summary>The Jupyter kernel's name. Default: the notebook's kernel, or <c>python3</c>.</summary>
+    /// <summary>The Jupyter kernel's name. The default is the kernel that the notebook names, or <c>python3</c> if the notebook names no kernel.</summary>
     public string? Kernel { get; init; }
 
-    /// <summary>The time limit of each cell, rounded up to seconds. Default: only the task's limit.</summary>
+    /// <summary>The time limit of each cell, rounded up to seconds. By default, only the time limit of the whole task applies.</summary>
     public TimeSpan? CellTimeout { get; init; }
 
     /// <inheritdoc/>

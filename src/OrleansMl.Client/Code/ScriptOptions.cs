@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace OrleansMl.Client.Code;
 
-/// <summary>How to run a script.</summary>
+/// <summary>Options for running a script.</summary>
 public sealed record ScriptOptions : CodeRunOptions
 {
     /// <summary>Creates the default options.</summary>
@@ -15,7 +15,10 @@ public sealed record ScriptOptions : CodeRunOptions
     /// <summary>The command-line arguments. The task's parameters are appended to the command line as <c>--NAME VALUE</c>.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>The number of processes. Each process gets its own compute slot and the environment variables that torchrun sets. By default, one process runs, and torchrun's variables are not set.</summary>
+    /// <summary>
+    /// The number of processes that run the script. Each process gets its own compute slot (a CPU or GPU device) and the environment
+    /// variables that torchrun sets. By default, one process runs, and torchrun's variables are not set.
+    /// </summary>
     public int? Workers { get; init; }
 
     /// <inheritdoc/>

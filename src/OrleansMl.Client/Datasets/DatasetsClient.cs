@@ -14,10 +14,19 @@ public sealed class DatasetsClient : IDatasetsClient
 
     internal DatasetsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Uploads files and imports them as a new version; it is durable when this returns. Files are streamed, whatever their size.</summary>
-    /// <param name="name">The dataset's name; it may be new.</param>
-    /// <param name="paths">Local files. For IDX files, the file names must show which files hold images or labels, and which belong to the training or test split.</param>
-    /// <param name="options">Format, splits, column types and append mode. If the options have no command ID, the client generates one and uses it for every retry.</param>
+    /// <summary>
+    /// Uploads files and imports them as a new dataset version. The version is stored durably before the method returns. Files of any size
+    /// are streamed, not loaded into memory.
+    /// </summary>
+    /// <param name="name">The name of a new or existing dataset.</param>
+    /// <param name="paths">
+    /// The paths of the local files to import. For IDX files, the file names must show which files hold images or labels, and which belong
+    /// to the training or test split.
+    /// </param>
+    /// <param name="options">
+    /// The import options: file format, splits, column types and append mode. If the options have no command ID, the client generates one
+    /// and uses it for every retry.
+    /// </param>
     /// <param name="progress">Receives the number of bytes sent and rows read.</param>
     /// <param name="cancellationToken">Cancels the import unless it was already committed.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
@@ -58,9 +67,9 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     ) => Path(name).GetAsync<DatasetSnapshot>(cancellationToken);
 
-    /// <summary>Gets a version's manifest.</summary>
+    /// <summary>Gets the manifest that describes a dataset version.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">The version number; null means the newest.</param>
+    /// <param name="version">The version number, or null for the newest version.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<DatasetManifest> GetVersionAsync(
@@ -69,11 +78,11 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     ) => Version(name, version).GetAsync<DatasetManifest>(cancellationToken);
 
-    /// <summary>Gets a page of a version's rows from all splits, in shard order.</summary>
+    /// <summary>Gets a page of a dataset version's rows from all splits, in the order in which the rows are stored.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">The version number; null means the newest.</param>
+    /// <param name="version">The version number, or null for the newest version.</param>
     /// <param name="offset">The number of rows to skip.</param>
-    /// <param name="limit">1 to <see cref="MaxPreviewRows"/>.</param>
+    /// <param name="limit">The maximum number of rows to return, from 1 to <see cref="MaxPreviewRows"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<DatasetPreview> PreviewAsync(
@@ -89,14 +98,17 @@ public sealed class DatasetsClient : IDatasetsClient
             .With("limit", limit)
             .GetAsync<DatasetPreview>(cancellationToken);
 
-    /// <summary>Downloads a version, or one of its splits, as a Parquet or CSV file. The file is created or replaced only when it is complete.</summary>
+    /// <summary>Downloads a version, or one of its splits, as a Parquet or CSV file. The target file is created or replaced only when the download is complete.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">The version's number; null means the newest.</param>
+    /// <param name="version">The version's number, or null for the newest version.</param>
     /// <param name="path">The file to write.</param>
-    /// <param name="options">The format and the rows; null exports all rows as Parquet.</param>
+    /// <param name="options">The file format and the rows to export, or null to export all rows as Parquet.</param>
     /// <param name="cancellationToken">Cancels the download and removes the incomplete file.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">The split is empty, or CSV was requested for vectors or images (<c>invalid_input</c>). Also thrown if the version does not exist or the cluster does not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The split is empty, or CSV was requested for vectors or images (<c>invalid_input</c>). The exception is also thrown if the version
+    /// does not exist or the cluster does not respond.
+    /// </exception>
     public Task<long> ExportAsync(
         string name,
         int? version,
@@ -120,9 +132,12 @@ public sealed class DatasetsClient : IDatasetsClient
         );
     }
 
-    /// <summary>Generates expectations for new rows from a version's rows, as YAML to review and save.</summary>
+    /// <summary>
+    /// Generates expectations (data validation rules) from the rows of a dataset version. The result is YAML that you can review and save,
+    /// so that new rows are validated.
+    /// </summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">The version number; null means the newest.</param>
+    /// <param name="version">The version number, or null for the newest version.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public async Task<string> DescribeAsync(
@@ -142,11 +157,14 @@ public sealed class DatasetsClient : IDatasetsClient
         return await answer.Content.ReadAsStringAsync(cancellationToken);
     }
 
-    /// <summary>Sets the expectations against which all future imports are validated.</summary>
+    /// <summary>Sets the expectations (data validation rules) against which all future imports are validated.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="expectations">YAML; null: new rows are not checked.</param>
-    /// <param name="cancellationToken">Cancels the wait; the expectations may have been saved.</param>
-    /// <exception cref="OrleansMlException">The expectations are invalid (<c>invalid_config</c>, with the location of each error). Also thrown if the dataset does not exist or the cluster does not respond.</exception>
+    /// <param name="expectations">The expectations as YAML, or null to stop validating new rows.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the expectations may already have been saved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The expectations are invalid (<c>invalid_config</c>, with the location of each error). The exception is also thrown if the dataset
+    /// does not exist or the cluster does not respond.
+    /// </exception>
     public Task<DatasetSnapshot> ExpectAsync(
         string name,
         string? expectations,
@@ -159,11 +177,14 @@ public sealed class DatasetsClient : IDatasetsClient
             : path.PutAsync<DatasetSnapshot>(GatewayContent.Yaml(expectations), cancellationToken);
     }
 
-    /// <summary>Makes a dataset private, or replaces its policy. The dataset need not exist yet.</summary>
+    /// <summary>Protects a dataset with differential privacy, or replaces the privacy policy of a dataset that is already private. The dataset need not exist yet.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="policy">The privacy budget, and the column ranges and values that are declared public.</param>
-    /// <param name="cancellationToken">Cancels the wait; the policy may have been saved.</param>
-    /// <exception cref="OrleansMlException">The dataset was already used without differential privacy, or the new budget is smaller than the amount already spent (<c>conflict</c>). Also thrown if the policy is invalid or the cluster does not respond.</exception>
+    /// <param name="policy">The privacy policy, which sets the privacy budget and declares which column ranges and values are public knowledge.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the policy may already have been saved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The dataset was already used without differential privacy, or the new budget is smaller than the amount already spent
+    /// (<c>conflict</c>). The exception is also thrown if the policy is invalid or the cluster does not respond.
+    /// </exception>
     public Task<DatasetPrivacy> SetPrivacyAsync(
         string name,
         PrivacyPolicy policy,
@@ -173,7 +194,7 @@ public sealed class DatasetsClient : IDatasetsClient
             .Add("privacy")
             .PutAsync<DatasetPrivacy>(GatewayContent.Json(policy), cancellationToken);
 
-    /// <summary>Gets a dataset's privacy budget and ledger.</summary>
+    /// <summary>Gets a dataset's privacy budget and the record of how the budget was spent.</summary>
     /// <exception cref="OrleansMlException">The dataset has never been private, or the cluster did not respond.</exception>
     public Task<DatasetPrivacy> GetPrivacyAsync(
         string name,
@@ -187,12 +208,12 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     ) => Path(name).Add("privacy").DeleteAsync<DatasetPrivacy>(cancellationToken);
 
-    /// <summary>Blocks a version. If later versions contain its rows, a new version without them is created.</summary>
+    /// <summary>Blocks a dataset version. If later versions contain the blocked version's rows, a new version is created without those rows.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
-    /// <param name="reason">The reason, which is stored with the verdict.</param>
-    /// <param name="cancellationToken">Cancels the wait; the version may have been blocked.</param>
-    /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
+    /// <param name="reason">The reason, which is stored with the decision.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the version may already have been blocked.</param>
+    /// <returns>The updated dataset, whose <see cref="DatasetSnapshot.Note"/> describes how the call affected the dataset's rows.</returns>
     /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<DatasetSnapshot> BlockAsync(
         string name,
@@ -204,10 +225,13 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <summary>Unblocks a version and adds its rows back to the dataset, without duplicating them.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
-    /// <param name="reason">The reason, which is stored with the verdict.</param>
-    /// <param name="cancellationToken">Cancels the wait; the version may have been unblocked.</param>
-    /// <returns>The dataset; <see cref="DatasetSnapshot.Note"/> describes the effect on its rows.</returns>
-    /// <exception cref="OrleansMlException">The version's rows can no longer be added to the dataset (<c>conflict</c>). Also thrown if the version does not exist or the cluster does not respond.</exception>
+    /// <param name="reason">The reason, which is stored with the decision.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the version may already have been unblocked.</param>
+    /// <returns>The updated dataset, whose <see cref="DatasetSnapshot.Note"/> describes how the call affected the dataset's rows.</returns>
+    /// <exception cref="OrleansMlException">
+    /// The version's rows can no longer be added to the dataset (<c>conflict</c>). The exception is also thrown if the version does not
+    /// exist or the cluster does not respond.
+    /// </exception>
     public Task<DatasetSnapshot> UnblockAsync(
         string name,
         int version,
@@ -218,9 +242,9 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <summary>Does the same as <see cref="BlockAsync"/> or <see cref="UnblockAsync"/>.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
-    /// <param name="isBlocked">Whether it is blocked from now on.</param>
-    /// <param name="reason">The reason, which is stored with the verdict.</param>
-    /// <param name="cancellationToken">Cancels the wait; the verdict may have been stored.</param>
+    /// <param name="isBlocked">True to block the version, or false to unblock it.</param>
+    /// <param name="reason">The reason, which is stored with the decision.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the decision may already have been stored.</param>
     /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<DatasetSnapshot> JudgeAsync(
@@ -244,9 +268,12 @@ public sealed class DatasetsClient : IDatasetsClient
 
     /// <summary>Deletes a version, or the whole dataset.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="version">The version's number; null deletes all.</param>
-    /// <param name="cancellationToken">Cancels the wait; the deletion may have been applied.</param>
-    /// <exception cref="OrleansMlException">A run or model version still uses the dataset version (<c>conflict</c>). Also thrown if the version does not exist or the cluster does not respond.</exception>
+    /// <param name="version">The number of the version to delete, or null to delete the whole dataset.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the deletion may already have been applied.</param>
+    /// <exception cref="OrleansMlException">
+    /// A run or model version still uses the dataset version (<c>conflict</c>). The exception is also thrown if the version does not exist
+    /// or the cluster does not respond.
+    /// </exception>
     public async Task DeleteAsync(
         string name,
         int? version = null,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Privacy;
 
 namespace OrleansMl.Client.Datasets;
 
-/// <summary>The operations of <see cref="DatasetsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="DatasetsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IDatasetsClient
 {
     /// <inheritdoc cref="DatasetsClient.ImportAsync"/>

@@ -7,10 +7,10 @@ using OrleansMl.Contracts.Operations;
 namespace OrleansMl.Client.Endpoints;
 
 /// <summary>Gets the cluster's list of gateways from the first endpoint that returns it.</summary>
-/// <param name="http">Sends the requests; not disposed here.</param>
+/// <param name="http">The HTTP invoker that sends the requests, which this class does not dispose.</param>
 /// <param name="isGrpc">Whether the endpoints are gRPC endpoints, which use HTTP/2 only.</param>
 /// <param name="isSecure">Whether to accept only https addresses, so that the API key is never sent unencrypted.</param>
-/// <param name="apiKey">Sent to gateways that require one.</param>
+/// <param name="apiKey">The API key for gateways that require authentication.</param>
 /// <param name="limit">The timeout per endpoint.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ClusterEndpoints(

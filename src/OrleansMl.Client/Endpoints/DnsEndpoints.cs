@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace OrleansMl.Client.Endpoints;
 
-/// <summary>All addresses of the configured hosts.</summary>
+/// <summary>Discovers endpoints by resolving the configured host names to all their addresses.</summary>
 internal sealed class DnsEndpoints(
     IReadOnlyList<Uri> configured,
     Func<string, CancellationToken, Task<IPAddress[]>> resolve

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace OrleansMl.Client.Endpoints;
 
 /// <summary>
-/// Tracks a cluster's changing endpoints and selects the one to call. The list is refreshed in the background when a call finds it
-/// stale, and immediately after a failure. Thread-safe.
+/// Tracks a cluster's changing endpoints and selects the one to call. The list is refreshed in the background when a call finds it stale,
+/// and immediately after a failure. Instances are thread-safe.
 /// </summary>
 internal sealed partial class EndpointDirectory : IDisposable
 {

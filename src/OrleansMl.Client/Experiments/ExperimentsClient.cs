@@ -3,7 +3,10 @@ using OrleansMl.Contracts.Experiments;
 
 namespace OrleansMl.Client.Experiments;
 
-/// <summary>Lists experiments and compares their runs: those that MLflow's clients logged, and the cluster's own training runs and search trials.</summary>
+/// <summary>
+/// Lists experiments and compares their runs. An experiment's runs can be runs logged by MLflow clients, the cluster's own training runs,
+/// or trials of a hyperparameter search.
+/// </summary>
 public sealed class ExperimentsClient : IExperimentsClient
 {
     private const int PageSize = 500;
@@ -33,8 +36,11 @@ public sealed class ExperimentsClient : IExperimentsClient
         }
     }
 
-    /// <summary>Gets a page of runs with their parameters and latest metrics, and the parameters in which they differ.</summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a malformed filter or order, <c>not_found</c> for an unknown experiment or run. Also thrown if the server does not respond.</exception>
+    /// <summary>Gets a page of runs with their parameters and latest metrics. The result also lists the parameters that differ between the runs.</summary>
+    /// <exception cref="OrleansMlException">
+    /// The filter or sort order is malformed (<c>invalid_input</c>), an experiment or run does not exist (<c>not_found</c>), or the cluster
+    /// did not respond.
+    /// </exception>
     public Task<ExperimentRunTable> CompareRunsAsync(
         ExperimentRunQuery query,
         CancellationToken cancellationToken = default
@@ -42,7 +48,10 @@ public sealed class ExperimentsClient : IExperimentsClient
 
     /// <summary>Writes runs to a CSV file, with all their metrics, parameters and tags.</summary>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">As <see cref="CompareRunsAsync"/>; also <c>invalid_input</c> if the query has no limit and more than 50,000 runs match.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The query has no limit and matches more than 50,000 runs (<c>invalid_input</c>). The method also throws the same errors as
+    /// <see cref="CompareRunsAsync"/>.
+    /// </exception>
     public Task<long> DownloadRunsAsync(
         ExperimentRunQuery query,
         string file,

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Experiments;
 
 namespace OrleansMl.Client.Experiments;
 
-/// <summary>The operations of <see cref="ExperimentsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="ExperimentsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IExperimentsClient
 {
     /// <inheritdoc cref="ExperimentsClient.ListAsync"/>

@@ -11,11 +11,14 @@ public sealed class FeaturesClient : IFeaturesClient
 
     internal FeaturesClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Creates or updates a view; saving the same document again has no effect.</summary>
-    /// <param name="view">Its name.</param>
-    /// <param name="document">YAML or JSON: dataset, keys, time, features and more.</param>
-    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with each error's location), the view does not match its source (<c>invalid_input</c>), or the cluster did not respond.</exception>
+    /// <summary>Creates or updates a feature view. Saving the same document again has no effect.</summary>
+    /// <param name="view">The feature view's name.</param>
+    /// <param name="document">The feature view's definition as YAML or JSON, including its dataset, keys, time column and features.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The document is invalid (<c>invalid_config</c>, with each error's location), the feature view does not match its data source
+    /// (<c>invalid_input</c>), or the cluster did not respond.
+    /// </exception>
     public Task<FeatureViewSnapshot> SaveAsync(
         string view,
         string document,
@@ -29,8 +32,8 @@ public sealed class FeaturesClient : IFeaturesClient
             .PutAsync<FeatureViewSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Lists views, newest first.</summary>
-    /// <param name="search">Words to find in a view's name, features, keys, description or owner; null: all views.</param>
+    /// <summary>Lists feature views, newest first.</summary>
+    /// <param name="search">The words to search for in each feature view's name, features, keys, description and owner, or null to list all feature views.</param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -44,11 +47,11 @@ public sealed class FeaturesClient : IFeaturesClient
             .With("search", search)
             .ListAsync<FeatureViewSummary>(limit, cancellationToken);
 
-    /// <summary>Gets a view with its features and their freshness.</summary>
-    /// <param name="view">Its name.</param>
-    /// <param name="version">The version; null: the newest.</param>
+    /// <summary>Gets a feature view with its features and their freshness.</summary>
+    /// <param name="view">The feature view's name.</param>
+    /// <param name="version">The version number, or null for the newest version.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such view, or no response.</exception>
+    /// <exception cref="OrleansMlException">The feature view does not exist, or the cluster did not respond.</exception>
     public Task<FeatureViewSnapshot> GetAsync(
         string view,
         int? version = null,
@@ -60,12 +63,12 @@ public sealed class FeaturesClient : IFeaturesClient
             .With("version", version)
             .GetAsync<FeatureViewSnapshot>(cancellationToken);
 
-    /// <summary>Reads features for a set of keys from a single snapshot.</summary>
-    /// <param name="features">Feature references, such as <c>carriers</c> (all features of a view) or <c>carriers:late_share</c>.</param>
-    /// <param name="rows">The entities to read, each as key values by name.</param>
-    /// <param name="at">The time as of which values are read; null: now.</param>
+    /// <summary>Reads the features of a set of entities. All values come from the same snapshot of the feature store.</summary>
+    /// <param name="features">The features to read, such as <c>carriers</c> for all features of that feature view, or <c>carriers:late_share</c> for one feature.</param>
+    /// <param name="rows">The entities to read, each given as a map from key name to key value.</param>
+    /// <param name="at">The point in time for which to read the values, or null for the current time.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">A feature or key is missing, a view is not published yet, or no response.</exception>
+    /// <exception cref="OrleansMlException">A feature or key is missing, a feature view is not published yet, or the cluster did not respond.</exception>
     public Task<FeatureRows> ReadAsync(
         IReadOnlyList<string> features,
         IReadOnlyList<IReadOnlyDictionary<string, object?>> rows,
@@ -87,8 +90,8 @@ public sealed class FeaturesClient : IFeaturesClient
                 cancellationToken
             );
 
-    /// <summary>Deletes a view.</summary>
-    /// <exception cref="OrleansMlException">A served model or another view uses the view (<c>conflict</c>), or the cluster did not respond.</exception>
+    /// <summary>Deletes a feature view.</summary>
+    /// <exception cref="OrleansMlException">A served model or another feature view still uses the feature view (<c>conflict</c>), or the cluster did not respond.</exception>
     public async Task DeleteAsync(string view, CancellationToken cancellationToken = default)
     {
         await _transport.At(Root).Add(view).DeleteAsync(cancellationToken);

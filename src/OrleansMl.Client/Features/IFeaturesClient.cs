@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Client.Features;
 
-/// <summary>The operations of <see cref="FeaturesClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="FeaturesClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IFeaturesClient
 {
     /// <inheritdoc cref="FeaturesClient.SaveAsync"/>

@@ -5,7 +5,7 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>Implements docs/reference/device-protocol.md for one device. Registers again when its token has expired.</summary>
+/// <summary>Implements docs/reference/device-protocol.md for one device. The device registers again when its token has expired.</summary>
 internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistration registration)
 {
     private const string Root = "fl/v1";
@@ -55,7 +55,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
     /// <summary>Downloads a task's base weights and verifies their hash.</summary>
     /// <param name="task">The task.</param>
     /// <param name="expected">The weights' metadata from the check-in.</param>
-    /// <param name="before">Earlier weights on the device, against which the cluster may send a delta. Null: none.</param>
+    /// <param name="before">The earlier weights against which the cluster may send a delta, or null if the device has no earlier weights.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<byte[]> GetWeightsAsync(
         string task,
@@ -100,7 +100,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         }
     }
 
-    /// <summary>Sends a complete update. Idempotent: a retry gets the original response.</summary>
+    /// <summary>Sends a complete update. The call is idempotent, so a retry gets the original response.</summary>
     public Task<UpdateAnswer> SendUpdateAsync(
         string task,
         byte[] update,
@@ -115,7 +115,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
             cancellationToken
         );
 
-    /// <summary>Sends a message for a step of secure aggregation. Repeating it is harmless.</summary>
+    /// <summary>Sends a message for a step of secure aggregation. Sending the same message again is harmless.</summary>
     public async Task SendStepAsync(
         string task,
         string step,
@@ -132,7 +132,7 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         );
     }
 
-    /// <summary>Gets the device's input for a step, once the previous step has ended.</summary>
+    /// <summary>Gets the device's input for a step of secure aggregation, once the previous step has ended.</summary>
     public async Task<byte[]> GetStepAsync(
         string task,
         string step,

@@ -3,7 +3,8 @@ using System.Runtime.InteropServices;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// State that a device keeps between rounds: weight-sized arrays required by strategies and encodings, and the last weights file.
+/// The state that a device keeps between rounds. The state consists of the last weights file and the per-weight arrays that training
+/// algorithms and update compression need.
 /// </summary>
 internal sealed class DeviceMemory(IDeviceStore store)
 {
@@ -19,7 +20,7 @@ internal sealed class DeviceMemory(IDeviceStore store)
     /// <summary>The weights file from the previous round.</summary>
     public const string Base = "base";
 
-    /// <summary>Overwrites values with the stored array, unless it is missing or has a different length.</summary>
+    /// <summary>Copies the stored array into the given values, unless the stored array is missing or has a different length.</summary>
     public async ValueTask RecallAsync(
         string what,
         string job,
@@ -34,7 +35,7 @@ internal sealed class DeviceMemory(IDeviceStore store)
             bytes.CopyTo(MemoryMarshal.AsBytes(into.Span));
     }
 
-    /// <summary>Reads the stored array; zeros if it is missing or has a different length, as after a model change.</summary>
+    /// <summary>Reads the stored array. The method returns zeros if the stored array is missing or has a different length, as happens after the model changes.</summary>
     public async ValueTask<float[]> ReadAsync(
         string what,
         string job,

@@ -7,8 +7,8 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// A device that takes part in federated training. It requests work, calls a delegate to train on examples that never leave the
-/// device, and sends the weight update. Not thread-safe.
+/// A device that takes part in federated training. The session requests work, calls your delegate to train, and sends the weight update.
+/// The training examples never leave the device. A device session is not thread-safe.
 /// </summary>
 /// <example>
 /// <code>
@@ -19,7 +19,7 @@ namespace OrleansMl.Client.Federated;
 /// </example>
 public sealed class DeviceSession
 {
-    /// <summary>The name of the store entry with the device's secret, 32 random bytes. Anyone who has the secret can act as the device.</summary>
+    /// <summary>The name under which the device store keeps the device's secret, which consists of 32 random bytes. Anyone who has the secret can act as the device.</summary>
     public const string SecretEntry = "secret";
 
     private const int SecretBytes = 32;
@@ -51,7 +51,7 @@ public sealed class DeviceSession
         _weights = new WeightsDownload(connection, options.KeepWeights ? _memory : null);
     }
 
-    /// <summary>The device's number in the cluster.</summary>
+    /// <summary>The number that identifies the device in the cluster.</summary>
     public long Device => _connection.Number;
 
     /// <summary>Registers the device, or resumes as the device whose secret is in the store.</summary>
@@ -90,9 +90,9 @@ public sealed class DeviceSession
         return new DeviceSession(options, connection);
     }
 
-    /// <summary>Checks in once and, if there is work, trains and sends the update.</summary>
-    /// <param name="training">Trains on the device's examples.</param>
-    /// <param name="cancellationToken">Cancels the operation; an update that was already sent may count.</param>
+    /// <summary>Asks the cluster for work once. If there is work, the device trains and sends its weight update.</summary>
+    /// <param name="training">The delegate that trains on the device's examples.</param>
+    /// <param name="cancellationToken">Cancels the operation, but an update that was already sent may still be included in the round.</param>
     /// <exception cref="OrleansMlException">The cluster can't be reached, or rejects the device.</exception>
     public async Task<RoundOutcome> TakePartAsync(
         LocalTraining training,
@@ -176,8 +176,8 @@ public sealed class DeviceSession
         }
     }
 
-    /// <summary>Takes part in rounds until cancelled, at the pace that the cluster requests.</summary>
-    /// <param name="training">Trains on the device's examples.</param>
+    /// <summary>Takes part in training rounds until cancelled. Between check-ins, the device waits as long as the cluster requests.</summary>
+    /// <param name="training">The delegate that trains on the device's examples.</param>
     /// <param name="onRound">Receives the outcome of each check-in.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="OrleansMlException">The cluster rejects the device. If the cluster is unreachable, the method retries instead of throwing.</exception>

@@ -2,7 +2,10 @@ using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>A model's tensors, concatenated in row-major order: first the shared tensors, then those that stay on this device.</summary>
+/// <summary>
+/// A model's tensors, flattened in row-major order and concatenated into one array. The tensors shared with the cluster come first,
+/// followed by the tensors that stay on this device.
+/// </summary>
 public sealed class DeviceWeights
 {
     private readonly Dictionary<string, (int Start, int Length)> _places = new(

@@ -11,7 +11,10 @@ public sealed class FederatedClient : IFederatedClient
 
     internal FederatedClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Opens a device session: registers the device, or resumes as the device whose secret is in the store.</summary>
+    /// <summary>
+    /// Opens a session in which a device takes part in federated training. If the device store holds a secret, the session continues as
+    /// that device; otherwise it registers a new device.
+    /// </summary>
     /// <param name="options">The device's identity and store.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the device or did not respond.</exception>
@@ -25,11 +28,14 @@ public sealed class FederatedClient : IFederatedClient
             cancellationToken
         );
 
-    /// <summary>Creates a token with which any number of new devices can register. Requires the Operate permission.</summary>
+    /// <summary>Creates a token with which any number of new devices can register. The caller needs the Operate permission.</summary>
     /// <param name="lifetime">How long the token is valid, from one minute to 365 days.</param>
-    /// <param name="project">The project whose jobs the devices take part in; null means the caller's only project, or else the default project.</param>
+    /// <param name="project">
+    /// The project whose jobs the devices take part in. If no project is given, the caller's project is used when the caller has exactly
+    /// one, and the default project otherwise.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The value for <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>
+    /// <returns>The token, to be set as <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<string> CreateEnrolmentTokenAsync(
         TimeSpan lifetime,
@@ -46,7 +52,7 @@ public sealed class FederatedClient : IFederatedClient
 
     /// <summary>Starts a job. Submitting the same document again returns the same job.</summary>
     /// <param name="document">The job's definition as YAML or JSON. For an example, see examples/federated-fashion.yaml.</param>
-    /// <param name="cancellationToken">Cancels the wait; the job may have begun.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the job may already have begun.</param>
     /// <exception cref="OrleansMlException">The definition is invalid (<c>invalid_config</c>, with the error locations), another job has the same name (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> SubmitAsync(
         string document,
@@ -73,9 +79,9 @@ public sealed class FederatedClient : IFederatedClient
         CancellationToken cancellationToken = default
     ) => Path(job).GetAsync<FederatedJobSnapshot>(cancellationToken);
 
-    /// <summary>Waits until a job changes, or for about 15 s, and returns its state.</summary>
+    /// <summary>Waits up to about 15 s for a job to change, and returns the job's state.</summary>
     /// <param name="job">The job.</param>
-    /// <param name="seen">The revision that the caller has seen.</param>
+    /// <param name="seen">The last revision of the job's state that the caller has seen.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> WaitAsync(
@@ -91,9 +97,9 @@ public sealed class FederatedClient : IFederatedClient
             cancellationToken
         );
 
-    /// <summary>Gets completed rounds, in order.</summary>
+    /// <summary>Gets a job's completed rounds, in order.</summary>
     /// <param name="job">The job.</param>
-    /// <param name="from">The first round to return, starting at 1.</param>
+    /// <param name="from">The number of the first round to return. Rounds are numbered from 1.</param>
     /// <param name="limit">The maximum number of rounds, 1 to 1,000.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
@@ -108,21 +114,21 @@ public sealed class FederatedClient : IFederatedClient
             .With("limit", limit)
             .GetAsync<IReadOnlyList<RoundRecord>>(cancellationToken);
 
-    /// <summary>Pauses a job: the open round finishes, and no new round starts.</summary>
+    /// <summary>Pauses a job: the round in progress finishes, and no new round starts.</summary>
     /// <exception cref="OrleansMlException">The job does not exist or has ended, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> PauseAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => CommandAsync(job, "pause", cancellationToken);
 
-    /// <summary>Resumes a paused, failed or cancelled job from its last weights. Idempotent.</summary>
+    /// <summary>Resumes a paused, failed or cancelled job from its last weights. Repeating the call has no further effect.</summary>
     /// <exception cref="OrleansMlException">The job does not exist or has already succeeded, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> ResumeAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => CommandAsync(job, "resume", cancellationToken);
 
-    /// <summary>Cancels a job and discards its open round; its last weights become a model version. Has no effect on a finished job.</summary>
+    /// <summary>Cancels a job and discards the round in progress. The job's last weights are registered as a model version. Cancelling a finished job has no effect.</summary>
     /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> CancelAsync(
         string job,

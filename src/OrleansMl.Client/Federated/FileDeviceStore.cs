@@ -1,8 +1,8 @@
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// Stores one device's entries as files in a folder. Anyone who can read the folder can act as the device, so use the app's private
-/// data location.
+/// Stores one device's entries as files in a folder. Anyone who can read the folder can act as the device, because the folder holds the
+/// device's secret. Use a folder in the app's private storage.
 /// </summary>
 public sealed class FileDeviceStore : IDeviceStore
 {
@@ -10,7 +10,7 @@ public sealed class FileDeviceStore : IDeviceStore
 
     private readonly string _folder;
 
-    /// <summary>Creates the folder if it does not exist.</summary>
+    /// <summary>Creates a store in the given folder, and creates the folder if it does not exist.</summary>
     public FileDeviceStore(string folder)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);

@@ -1,15 +1,18 @@
 namespace OrleansMl.Client.Federated;
 
-/// <summary>A device's persistent storage for a few, mostly small entries. Writes are atomic, even if the app is terminated during one.</summary>
+/// <summary>
+/// A key-value store in which a device keeps a few entries, most of them small, across restarts. Each write is atomic, even if the app is
+/// terminated during the write.
+/// </summary>
 public interface IDeviceStore
 {
-    /// <summary>Reads an entry; returns null if it does not exist.</summary>
-    /// <param name="name">Letters, digits, '.', '-' and '_'.</param>
+    /// <summary>Reads an entry, or returns null if the entry does not exist.</summary>
+    /// <param name="name">The entry's name, which consists of letters, digits, '.', '-' and '_'.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     ValueTask<byte[]?> ReadAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Writes an entry, or replaces it.</summary>
-    /// <param name="name">Letters, digits, '.', '-' and '_'.</param>
+    /// <param name="name">The entry's name, which consists of letters, digits, '.', '-' and '_'.</param>
     /// <param name="content">The new content.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     ValueTask WriteAsync(

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>The operations of <see cref="FederatedClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="FederatedClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IFederatedClient
 {
     /// <inheritdoc cref="FederatedClient.OpenDeviceAsync"/>

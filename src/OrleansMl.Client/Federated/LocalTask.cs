@@ -22,10 +22,10 @@ public sealed class LocalTask
     /// <summary>The round.</summary>
     public required int Round { get; init; }
 
-    /// <summary>The training plan; <see cref="DevicePlan.Work"/> specifies how to train.</summary>
+    /// <summary>The training plan, whose <see cref="DevicePlan.Work"/> property specifies how to train.</summary>
     public required DevicePlan Plan { get; init; }
 
-    /// <summary>The model's weights, which training changes in place. With several models, the weights of the chosen one.</summary>
+    /// <summary>The model's weights, which training changes in place. If the job has several models, the property holds the weights of the chosen model.</summary>
     public required DeviceWeights Weights
     {
         get => _weights;
@@ -33,8 +33,8 @@ public sealed class LocalTask
     }
 
     /// <summary>
-    /// The initial weights, in the order of <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to the gradient, where μ
-    /// is <c>Plan.Work.Proximal</c>.
+    /// The weights at the start of the round, in the order of <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to the
+    /// gradient, where w is the current weights, base is the starting weights and μ is <c>Plan.Work.Proximal</c>.
     /// </summary>
     public required ReadOnlyMemory<float> Base
     {
@@ -43,24 +43,25 @@ public sealed class LocalTask
     }
 
     /// <summary>
-    /// SCAFFOLD's correction c − cᵢ, to add to each step's gradient, in the order of <see cref="DeviceWeights.Values"/>; empty: none.
+    /// The drift correction of the SCAFFOLD algorithm (c − cᵢ), which training must add to each step's gradient. The correction is in the
+    /// order of <see cref="DeviceWeights.Values"/>, and is empty if no correction applies.
     /// </summary>
     public ReadOnlyMemory<float> Correction { get; init; }
 
     /// <summary>The time from the check-in to the round's deadline, as measured by the server. The round may end earlier.</summary>
     public required TimeSpan Remaining { get; init; }
 
-    /// <summary>The job's models as received; do not modify them. If there are several, call <see cref="Choose(int)"/> before training.</summary>
+    /// <summary>The job's models as the device received them, which you must not modify. If the job has several models, call <see cref="Choose(int)"/> before training.</summary>
     public IReadOnlyList<DeviceWeights> Models
     {
         get => _models ?? [Weights];
         init => _models = value;
     }
 
-    /// <summary>The index in <see cref="Models"/> of the model being trained; null: there are several and none is chosen yet.</summary>
+    /// <summary>The index in <see cref="Models"/> of the model being trained, or null if the job has several models and no model has been chosen yet.</summary>
     public int? Chosen { get; private set; }
 
-    /// <summary>Selects the model to train; <see cref="Weights"/> and <see cref="Base"/> then refer to it.</summary>
+    /// <summary>Selects the model to train, so that <see cref="Weights"/> and <see cref="Base"/> refer to that model.</summary>
     /// <param name="model">The index in <see cref="Models"/> of the model with the lowest mean loss on the device's examples.</param>
     /// <exception cref="ArgumentOutOfRangeException">No model has this index.</exception>
     public void Choose(int model)
@@ -76,8 +77,8 @@ public sealed class LocalTask
     }
 
     /// <summary>Selects the model with the lowest loss.</summary>
-    /// <param name="loss">The mean loss of a model on the device's examples.</param>
-    /// <returns>Its index in <see cref="Models"/>.</returns>
+    /// <param name="loss">A function that computes a model's mean loss on the device's examples.</param>
+    /// <returns>The selected model's index in <see cref="Models"/>.</returns>
     public int Choose(Func<DeviceWeights, double> loss)
     {
         ArgumentNullException.ThrowIfNull(loss);

@@ -3,16 +3,19 @@ namespace OrleansMl.Client.Federated;
 /// <summary>Training statistics that a device reports with its weights.</summary>
 public sealed record LocalUpdate
 {
-    /// <summary>The number of training examples, at least 1; used as the update's weight.</summary>
+    /// <summary>The number of training examples, at least 1. The server weights the device's update by the number of examples.</summary>
     public required long Examples { get; init; }
 
-    /// <summary>The number of optimizer steps, required by SCAFFOLD and FedNova; 0: not reported.</summary>
+    /// <summary>The number of optimizer steps taken, or 0 if the device does not report it. SCAFFOLD and FedNova require the number of steps.</summary>
     public int Steps { get; init; }
 
-    /// <summary>The mean loss of the initial weights on the device's examples, required by q-FedAvg; null: not measured.</summary>
+    /// <summary>The mean loss of the initial weights on the device's examples, or null if the loss was not measured. The q-FedAvg algorithm requires the loss.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>Metrics, such as <c>accuracy</c>. The round's history records their mean, weighted by examples.</summary>
+    /// <summary>
+    /// The metrics that the device measured, such as <c>accuracy</c>. The round's history records each metric's mean over the devices,
+    /// weighted by their numbers of examples.
+    /// </summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>An in-memory store, lost when the process exits.</summary>
+/// <summary>A device store that keeps its entries in memory and loses them when the process exits.</summary>
 public sealed class MemoryDeviceStore : IDeviceStore
 {
     private readonly ConcurrentDictionary<string, byte[]> _entries = new(StringComparer.Ordinal);

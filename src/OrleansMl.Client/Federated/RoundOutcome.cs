@@ -3,37 +3,37 @@ using System.Text.Json.Serialization;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>The outcome of one check-in.</summary>
+/// <summary>The outcome of one check-in, in which a device asks the cluster for work.</summary>
 public sealed record RoundOutcome
 {
     /// <summary>
     /// The value of <see cref="Refusal"/> when the device left a round because secure aggregation or local differential privacy could not
-    /// protect its update. <see cref="Reason"/> gives the cause.
+    /// protect its update. <see cref="Reason"/> explains why the update could not be protected.
     /// </summary>
     public const string Unsafe = "unsafe";
 
-    /// <summary>The job; null: there was no work.</summary>
+    /// <summary>The job that gave the device work, or null if there was no work.</summary>
     public string? Job { get; init; }
 
-    /// <summary>The round in which the update counts; null: it does not count.</summary>
+    /// <summary>The round that accepted the device's update, or null if no update was accepted.</summary>
     public int? Round { get; init; }
 
     /// <summary>
     /// In a job with several models, the index of the model that best fits the device's examples. Model N is registered as
-    /// <c>NAME-cluster-N</c>. Null if the job has only one model, or if the update was not accepted.
+    /// <c>NAME-cluster-N</c>. The index is null if the job has only one model, or if the update was not accepted.
     /// </summary>
     public int? Model { get; init; }
 
     /// <summary>
-    /// The rejection code from docs/reference/device-protocol.md, such as <c>round_closed</c>; null: the update counts, or there was no
-    /// work.
+    /// The code that says why the update was rejected, such as <c>round_closed</c>, or null if the update was accepted or there was no
+    /// work. The rejection codes are listed in docs/reference/device-protocol.md.
     /// </summary>
     public string? Refusal { get; init; }
 
     /// <summary>A human-readable explanation of the rejection, or of why there was no work.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>How long the server asks to wait before the next check-in.</summary>
+    /// <summary>How long the server asks the device to wait before the next check-in.</summary>
     [JsonIgnore]
     public TimeSpan RetryAfter
     {
@@ -41,10 +41,10 @@ public sealed record RoundOutcome
         init => ComeBackIn = value;
     }
 
-    /// <summary>How long the server asks to wait before the next check-in.</summary>
+    /// <summary>How long the server asks the device to wait before the next check-in.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan ComeBackIn { get; init; }
 
-    /// <summary>Whether the update was durably accepted. In a secure round, it counts only if enough devices stay until the end.</summary>
+    /// <summary>Whether the update was durably accepted. With secure aggregation, an accepted update is used only if enough devices stay until the end of the round.</summary>
     public bool Accepted => Round is not null;
 }

@@ -9,7 +9,7 @@ using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Client.Federated;
 
-/// <summary>One round on a device: the received weights and their processing after training.</summary>
+/// <summary>Holds the weights that a device received for one round, and turns the trained weights into an update.</summary>
 internal sealed class RoundWork(
     LocalTask task,
     DeviceMemory memory,
@@ -119,7 +119,7 @@ internal sealed class RoundWork(
     }
 
     /// <summary>Encodes the masked update file, which reveals nothing except as part of the sum.</summary>
-    /// <param name="client">The protocol client, at the update step.</param>
+    /// <param name="client">The secure aggregation client, which must be at the step that sends the update.</param>
     /// <param name="answer">The server's response for this step.</param>
     /// <param name="told">The training statistics.</param>
     /// <exception cref="SecureFailedException">The update must not be sent; the message says why.</exception>
@@ -141,7 +141,7 @@ internal sealed class RoundWork(
         return MaskedUpdate.Write(ring, quantizer.RingBits, told.Steps);
     }
 
-    /// <summary>Stores state for the next round. Called only after the update was accepted, so that a rejected update changes nothing.</summary>
+    /// <summary>Stores state for the next round. The method is called only after the update was accepted, so that a rejected update changes nothing.</summary>
     public async ValueTask KeepAsync(CancellationToken cancellationToken)
     {
         if (own.Length > 0)
@@ -171,7 +171,10 @@ internal sealed class RoundWork(
                 )),
         ];
 
-    /// <summary>cᵢ⁺ = cᵢ − c + (x − y) / (K·η) (Karimireddy et al. 2020, option II). Returns the change of the device's control variate, cᵢ⁺ − cᵢ.</summary>
+    /// <summary>
+    /// Computes SCAFFOLD's new control variate, cᵢ⁺ = cᵢ − c + (x − y) / (K·η) (Karimireddy et al. 2020, option II). Returns the change of
+    /// the device's control variate, cᵢ⁺ − cᵢ.
+    /// </summary>
     private float[] ChangeControl(float[] delta, int steps)
     {
         if (steps < 1)
@@ -212,7 +215,10 @@ internal sealed class RoundWork(
         return delta;
     }
 
-    /// <summary>A non-finite update cannot be clipped, and masks or noise would hide from the server that training diverged.</summary>
+    /// <summary>
+    /// Throws if the update contains NaN or infinity. A non-finite update cannot be clipped, and masks or noise would hide from the server
+    /// that training diverged.
+    /// </summary>
     private static void RequireFinite(float[] delta)
     {
         if (!float.IsFinite(TensorPrimitives.Norm<float>(delta)))
@@ -249,8 +255,8 @@ internal sealed class RoundWork(
     }
 
     /// <summary>
-    /// Builds the update's metadata. Under local differential privacy it includes nothing derived from the examples, not even their
-    /// count.
+    /// Builds the update's metadata. Under local differential privacy, the metadata includes nothing derived from the examples, not even
+    /// their count.
     /// </summary>
     private Dictionary<string, string> Describe(LocalUpdate told)
     {

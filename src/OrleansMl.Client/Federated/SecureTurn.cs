@@ -19,7 +19,10 @@ internal sealed class SecureTurn(
     private readonly string? _group = task.Group;
 
     /// <summary>Masks the update, sends it, and helps to unmask the sum.</summary>
-    /// <exception cref="SecureFailedException">The device aborted: too few others remain to hide its update, or the server requested data that it must not have.</exception>
+    /// <exception cref="SecureFailedException">
+    /// The device aborted: too few other devices remain to hide its update, or the server requested data that the protocol forbids
+    /// revealing.
+    /// </exception>
     public async Task<UpdateAnswer> SendAsync(
         RoundWork work,
         LocalUpdate told,

@@ -9,7 +9,7 @@ namespace OrleansMl.Client.Federated;
 /// one.
 /// </summary>
 /// <param name="connection">The connection to the cluster.</param>
-/// <param name="memory">Stores the last file; null: it is not stored.</param>
+/// <param name="memory">The storage for the last weights file, or null if the file is not kept.</param>
 internal sealed class WeightsDownload(DeviceConnection connection, DeviceMemory? memory)
 {
     /// <summary>Gets a task's base weights file and verifies its hash.</summary>

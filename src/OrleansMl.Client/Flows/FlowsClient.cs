@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Flows;
 
-/// <summary>Manages flows: workflows triggered by schedules, new data, alerts and other flows.</summary>
+/// <summary>Manages flows, which are workflows triggered by schedules, new data, alerts and other flows.</summary>
 public sealed class FlowsClient : IFlowsClient
 {
     private const string Root = "api/v1/flows";
@@ -12,11 +12,14 @@ public sealed class FlowsClient : IFlowsClient
 
     internal FlowsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Creates or replaces a flow; saving the same document again has no effect.</summary>
-    /// <param name="flow">Its name, at most 40 characters.</param>
-    /// <param name="document">YAML.</param>
-    /// <param name="expected">If given, the document is saved only if this is its current revision (0: it does not exist).</param>
-    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
+    /// <summary>Creates or replaces a flow. Saving the same document again has no effect.</summary>
+    /// <param name="flow">The flow's name, at most 40 characters.</param>
+    /// <param name="document">The flow's definition as YAML.</param>
+    /// <param name="expected">
+    /// The revision that the flow must have for the document to be saved, or null to save unconditionally. Pass 0 to require that the flow
+    /// does not exist yet.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
     /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with each error's location), the flow does not have the expected revision (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<FlowSnapshot> SetAsync(
         string flow,
@@ -52,22 +55,22 @@ public sealed class FlowsClient : IFlowsClient
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<FlowSummary>(limit, cancellationToken);
 
-    /// <summary>Gets a flow with its triggers and the outcomes of the most recent ones.</summary>
-    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
+    /// <summary>Gets a flow with its triggers and the outcomes of the most recent trigger events.</summary>
+    /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
     public Task<FlowSnapshot> GetAsync(
         string flow,
         CancellationToken cancellationToken = default
     ) => Path(flow).GetAsync<FlowSnapshot>(cancellationToken);
 
     /// <summary>Pauses a flow.</summary>
-    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
+    /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
     public Task<FlowSnapshot> PauseAsync(
         string flow,
         CancellationToken cancellationToken = default
     ) => Path(flow).Add("pause").PostAsync<FlowSnapshot>(cancellationToken);
 
     /// <summary>Resumes a paused flow.</summary>
-    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
+    /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
     public Task<FlowSnapshot> ResumeAsync(
         string flow,
         CancellationToken cancellationToken = default
@@ -75,10 +78,10 @@ public sealed class FlowsClient : IFlowsClient
 
     /// <summary>Runs a flow now.</summary>
     /// <param name="flow">The flow.</param>
-    /// <param name="request">Parameter overrides, or a step to start from; null: run the whole flow.</param>
-    /// <param name="commandId">An idempotency key: repeating an ID returns the original run. If null, a new ID is generated.</param>
-    /// <param name="cancellationToken">Cancels the wait; the run may have started.</param>
-    /// <exception cref="OrleansMlException">No such flow, or no response.</exception>
+    /// <param name="request">The parameter overrides or the step to start from, or null to run the whole flow.</param>
+    /// <param name="commandId">An idempotency key: repeating an ID returns the original run. If no ID is given, the client generates one.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the run may already have started.</param>
+    /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
     public Task<ScheduleFiring> RunAsync(
         string flow,
         FlowRunRequest? request = null,
@@ -96,7 +99,7 @@ public sealed class FlowsClient : IFlowsClient
 
     /// <summary>Backfills a flow over past dataset versions or schedule times, skipping those that already have a run.</summary>
     /// <returns>The backfill task.</returns>
-    /// <exception cref="OrleansMlException">There is nothing to backfill, or no response.</exception>
+    /// <exception cref="OrleansMlException">There is nothing to backfill, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> BackfillAsync(
         string flow,
         FlowBackfill backfill,
@@ -106,7 +109,7 @@ public sealed class FlowsClient : IFlowsClient
             .Add("backfill")
             .PostAsync<WorkSnapshot>(GatewayContent.Json(backfill), cancellationToken);
 
-    /// <summary>Deletes a flow; its runs continue.</summary>
+    /// <summary>Deletes a flow. Runs of the flow that have already started continue.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public Task DeleteAsync(string flow, CancellationToken cancellationToken = default) =>
         Path(flow).DeleteAsync(cancellationToken);

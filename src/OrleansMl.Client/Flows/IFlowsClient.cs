@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Flows;
 
-/// <summary>The operations of <see cref="FlowsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="FlowsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IFlowsClient
 {
     /// <inheritdoc cref="FlowsClient.SetAsync"/>

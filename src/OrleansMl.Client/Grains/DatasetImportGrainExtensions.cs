@@ -6,20 +6,20 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Client.Grains;
 
 /// <summary>
-/// Imports data by grain calls. Each method uploads its data in chunks, submits the import, and returns the new version once it is durable.
-/// If a silo fails, the call is retried with the same command ID, so the data is imported only once.
+/// Imports data into datasets through Orleans grain calls. Each method uploads its data in chunks, submits the import, and returns the new
+/// version once it is durable. If a silo fails, the call is retried with the same command ID, so the data is imported only once.
 /// </summary>
 public static class DatasetImportGrainExtensions
 {
     private const string RowsFile = "rows.jsonl";
 
     /// <summary>Imports local files.</summary>
-    /// <param name="dataset">The grain whose key names the dataset, which may be new.</param>
+    /// <param name="dataset">The dataset's grain, whose key is the name of a new or existing dataset.</param>
     /// <param name="paths">The files, all in the same format.</param>
-    /// <param name="options">Format, splits, column types and append mode. A missing command ID is generated.</param>
-    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was submitted continues.</param>
+    /// <param name="options">The import options: file format, splits, column types and append mode. If the options have no command ID, the client generates one.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was already submitted continues on the cluster.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
-    /// <exception cref="InvalidInputException">A file is malformed or does not match the dataset; the message gives the location.</exception>
+    /// <exception cref="InvalidInputException">A file is malformed or does not match the dataset. The error message says where in the file the problem is.</exception>
     public static async Task<DatasetManifest> ImportFilesAsync(
         this IDatasetImportGrain dataset,
         IEnumerable<string> paths,
@@ -43,12 +43,12 @@ public static class DatasetImportGrainExtensions
     }
 
     /// <summary>Imports a file from a stream.</summary>
-    /// <param name="dataset">The grain whose key names the dataset, which may be new.</param>
-    /// <param name="fileName">The file's name in messages and in the lineage.</param>
-    /// <param name="content">The file, which is read once, to its end. It is not disposed.</param>
-    /// <param name="options">Format, splits, column types and append mode. A missing command ID is generated.</param>
-    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was submitted continues.</param>
-    /// <exception cref="InvalidInputException">The file is malformed or does not match the dataset; the message gives the location.</exception>
+    /// <param name="dataset">The dataset's grain, whose key is the name of a new or existing dataset.</param>
+    /// <param name="fileName">The file name to show in error messages and in the dataset's lineage.</param>
+    /// <param name="content">The stream with the file's content, which is read once, to its end. The method does not dispose the stream.</param>
+    /// <param name="options">The import options: file format, splits, column types and append mode. If the options have no command ID, the client generates one.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was already submitted continues on the cluster.</param>
+    /// <exception cref="InvalidInputException">The file is malformed or does not match the dataset. The error message says where in the file the problem is.</exception>
     public static async Task<DatasetManifest> ImportStreamAsync(
         this IDatasetImportGrain dataset,
         string fileName,
@@ -65,13 +65,13 @@ public static class DatasetImportGrainExtensions
     }
 
     /// <summary>
-    /// Imports objects or dictionaries as rows, by way of JSON Lines. Each property is a column of the same name unless
-    /// <c>[JsonPropertyName]</c> renames it, null is a missing value, and enums are imported by name.
+    /// Imports objects or dictionaries as rows, by serializing them as JSON Lines. Each property becomes a column of the same name, unless
+    /// <c>[JsonPropertyName]</c> renames it. Null becomes a missing value, and enums are imported by name.
     /// </summary>
-    /// <param name="dataset">The grain whose key names the dataset, which may be new.</param>
+    /// <param name="dataset">The dataset's grain, whose key is the name of a new or existing dataset.</param>
     /// <param name="rows">The rows, which are enumerated once and are not held in memory.</param>
-    /// <param name="options">Splits, column types and append mode. A missing command ID is generated.</param>
-    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was submitted continues.</param>
+    /// <param name="options">The import options: splits, column types and append mode. If the options have no command ID, the client generates one.</param>
+    /// <param name="cancellationToken">Cancels the upload or the wait. An import that was already submitted continues on the cluster.</param>
     /// <exception cref="InvalidInputException">There are no rows, or they do not match the dataset.</exception>
     [RequiresDynamicCode("Serializes TRow by reflection.")]
     [RequiresUnreferencedCode("Serializes TRow by reflection.")]

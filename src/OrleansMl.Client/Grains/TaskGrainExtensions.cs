@@ -5,11 +5,11 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Grains;
 
-/// <summary>Waits for training runs and tasks by grain calls, and keeps waiting when a silo fails.</summary>
+/// <summary>Waits for training runs and tasks through Orleans grain calls. The wait continues even if a silo fails.</summary>
 public static class TaskGrainExtensions
 {
-    /// <summary>Waits until a task, such as a search, has succeeded, failed or been cancelled, and returns its final state.</summary>
-    /// <exception cref="NotFoundException">No such task.</exception>
+    /// <summary>Waits until a task, such as a hyperparameter search, has succeeded, failed or been cancelled, and returns its final state.</summary>
+    /// <exception cref="NotFoundException">The task does not exist.</exception>
     public static async Task<WorkSnapshot> WaitForEndAsync(
         this IWorkGrain work,
         CancellationToken cancellationToken = default
@@ -35,7 +35,7 @@ public static class TaskGrainExtensions
     }
 
     /// <summary>Waits until a training run has succeeded, failed or been cancelled, and returns its final state.</summary>
-    /// <exception cref="NotFoundException">No such run.</exception>
+    /// <exception cref="NotFoundException">The run does not exist.</exception>
     public static Task<TrainingRunSnapshot> WaitForEndAsync(
         this ITrainingRunGrain run,
         CancellationToken cancellationToken = default

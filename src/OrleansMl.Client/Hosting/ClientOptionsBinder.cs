@@ -8,7 +8,7 @@ namespace OrleansMl.Client.Hosting;
 
 /// <summary>
 /// Reads the client's options from configuration. The standard .NET binder is not used, because it would keep the default endpoint in
-/// addition to the configured ones. It would also parse a timeout of <c>1</c> as one day.
+/// addition to the configured ones. The standard binder would also parse a timeout of <c>1</c> as one day.
 /// </summary>
 internal static class ClientOptionsBinder
 {

@@ -13,11 +13,14 @@ public static class OrleansMlClientServiceCollectionExtensions
     public const string HealthCheckName = "orleansml";
 
     /// <summary>
-    /// Adds <see cref="IOrleansMlClient"/> and the interface of each of its clients as singletons, and the health check
-    /// <see cref="HealthCheckName"/>. Existing registrations, such as mocks, are kept. Options are validated when the host starts.
+    /// Registers <see cref="IOrleansMlClient"/> and the interfaces of its sub-clients as singletons. The method also adds a health check
+    /// named <see cref="HealthCheckName"/>. Existing registrations, such as mocks, are kept. Options are validated when the host starts.
     /// </summary>
     /// <param name="services">The app's services.</param>
-    /// <param name="configure">Sets the options. When this delegate runs, the options already hold the app's logger factory and <see cref="TimeProvider"/>.</param>
+    /// <param name="configure">
+    /// A delegate that sets the client's options. When the delegate runs, the options already hold the app's logger factory and
+    /// <see cref="TimeProvider"/>.
+    /// </param>
     public static IServiceCollection AddOrleansMlClient(
         this IServiceCollection services,
         Action<OrleansMlClientOptions> configure
@@ -35,7 +38,7 @@ public static class OrleansMlClientServiceCollectionExtensions
 
     /// <summary>Adds the client with options from a configuration section. An unknown key or an invalid value prevents the host from starting.</summary>
     /// <param name="services">The app's services.</param>
-    /// <param name="section">The section, whose keys are the properties of <see cref="OrleansMlClientOptions"/>.</param>
+    /// <param name="section">The configuration section, whose keys are the properties of <see cref="OrleansMlClientOptions"/>.</param>
     public static IServiceCollection AddOrleansMlClient(
         this IServiceCollection services,
         IConfiguration section

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Labeling;
 
 namespace OrleansMl.Client.Labeling;
 
-/// <summary>The operations of <see cref="LabelingsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="LabelingsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface ILabelingsClient
 {
     /// <inheritdoc cref="LabelingsClient.SaveAsync"/>

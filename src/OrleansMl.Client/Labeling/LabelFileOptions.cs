@@ -5,12 +5,15 @@ namespace OrleansMl.Client.Labeling;
 /// <summary>Options for importing a file of labels.</summary>
 public sealed record LabelFileOptions
 {
-    /// <summary>The column that holds the labels; null means <c>label</c>, or else the labeling's label column.</summary>
+    /// <summary>
+    /// The file's column that holds the labels. By default, the import uses the column named <c>label</c>, or else the label column named
+    /// in the labeling's definition.
+    /// </summary>
     public string? Column { get; init; }
 
-    /// <summary>Whether lines for unknown rows are counted and left out, instead of failing the import.</summary>
+    /// <summary>Whether to skip and count the lines that refer to unknown dataset rows, instead of failing the import.</summary>
     public bool SkipUnknownRows { get; init; }
 
-    /// <summary>How to parse the file; null detects everything.</summary>
+    /// <summary>The options for parsing the file, or null to detect them automatically.</summary>
     public TableOptions? Table { get; init; }
 }

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Labeling;
 
-/// <summary>Manages labelings: labeling functions whose votes a label model combines into probabilistic labels.</summary>
+/// <summary>Manages labelings, which are sets of labeling functions for weak supervision. A label model combines the functions' votes into probabilistic labels.</summary>
 public sealed class LabelingsClient : ILabelingsClient
 {
     private const string Root = "api/v1/labelings";
@@ -16,11 +16,14 @@ public sealed class LabelingsClient : ILabelingsClient
     internal LabelingsClient(GatewayTransport transport) =>
         (_transport, _work) = (transport, new WorkClient(transport));
 
-    /// <summary>Creates or updates a labeling; saving the same document again has no effect.</summary>
-    /// <param name="labeling">Its name.</param>
-    /// <param name="document">YAML or JSON: dataset, classes, functions and more.</param>
-    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> if it does not fit its dataset. Also thrown if the server does not respond.</exception>
+    /// <summary>Creates or updates a labeling. Saving the same document again has no effect.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="document">The labeling's definition as YAML or JSON, including its dataset, classes and labeling functions.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The document is invalid (<c>invalid_config</c>, with error locations), the labeling does not match its dataset
+    /// (<c>invalid_input</c>), or the cluster did not respond.
+    /// </exception>
     public Task<LabelingSnapshot> SaveAsync(
         string labeling,
         string document,
@@ -35,7 +38,7 @@ public sealed class LabelingsClient : ILabelingsClient
     }
 
     /// <summary>Lists labelings, newest first.</summary>
-    /// <param name="search">Words to find in a labeling's name, dataset, classes, functions or description; null: all labelings.</param>
+    /// <param name="search">The words to search for in each labeling's name, dataset, classes, functions and description, or null to list all labelings.</param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -49,11 +52,11 @@ public sealed class LabelingsClient : ILabelingsClient
             .With("search", search)
             .ListAsync<LabelingSummary>(limit, cancellationToken);
 
-    /// <summary>Gets a labeling with the versions of its functions.</summary>
-    /// <param name="labeling">Its name.</param>
-    /// <param name="version">The version; null: the newest.</param>
+    /// <summary>Gets a labeling with the versions of its labeling functions.</summary>
+    /// <param name="labeling">The labeling's name.</param>
+    /// <param name="version">The version number, or null for the newest version.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<LabelingSnapshot> GetAsync(
         string labeling,
         int? version = null,
@@ -65,13 +68,13 @@ public sealed class LabelingsClient : ILabelingsClient
             .With("version", version)
             .GetAsync<LabelingSnapshot>(cancellationToken);
 
-    /// <summary>Measures each function's coverage, overlaps, conflicts and accuracy, and waits for the result.</summary>
-    /// <param name="labeling"><c>name</c> or <c>name@version</c>.</param>
-    /// <param name="dataset">The dataset version to analyze; null: the labeling's dataset.</param>
-    /// <param name="examples">The number of example rows per function, 0 to 100.</param>
-    /// <param name="function">The only function that gets examples; null: all.</param>
-    /// <param name="cancellationToken">Cancels the wait; the task continues.</param>
-    /// <exception cref="OrleansMlException">No such labeling, a function failed, or no response.</exception>
+    /// <summary>Measures each labeling function's coverage, overlaps, conflicts and accuracy, and waits for the result.</summary>
+    /// <param name="labeling">The labeling, as <c>name</c> or <c>name@version</c>.</param>
+    /// <param name="dataset">The dataset version to analyze, or null to use the dataset that the labeling names.</param>
+    /// <param name="examples">The number of example rows to return per labeling function, 0 to 100.</param>
+    /// <param name="function">The labeling function for which to return example rows, or null to return examples for all functions.</param>
+    /// <param name="cancellationToken">Cancels the wait for the result, but the task continues on the cluster.</param>
+    /// <exception cref="OrleansMlException">The labeling does not exist, a labeling function failed, or the cluster did not respond.</exception>
     public async Task<LabelingAnalysis> AnalyzeAsync(
         string labeling,
         string? dataset = null,
@@ -94,11 +97,11 @@ public sealed class LabelingsClient : ILabelingsClient
         );
 
     /// <summary>Fits the label model, writes a dataset version with probabilistic labels, and waits for the result.</summary>
-    /// <param name="labeling"><c>name</c> or <c>name@version</c>.</param>
-    /// <param name="dataset">The dataset version to label; null: the labeling's dataset.</param>
-    /// <param name="cancellationToken">Cancels the wait; the task continues.</param>
-    /// <returns>The new version, or the existing one if nothing has changed since it was written.</returns>
-    /// <exception cref="OrleansMlException">No such labeling, a function failed, no row has a label, or no response.</exception>
+    /// <param name="labeling">The labeling, as <c>name</c> or <c>name@version</c>.</param>
+    /// <param name="dataset">The dataset version to label, or null to use the dataset that the labeling names.</param>
+    /// <param name="cancellationToken">Cancels the wait for the result, but the task continues on the cluster.</param>
+    /// <returns>The new dataset version, or the previously written version if nothing has changed since then.</returns>
+    /// <exception cref="OrleansMlException">The labeling does not exist, a labeling function failed, no row received a label, or the cluster did not respond.</exception>
     public async Task<LabelingResult> ApplyAsync(
         string labeling,
         string? dataset = null,

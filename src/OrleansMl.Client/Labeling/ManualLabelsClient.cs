@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Labeling.Manual;
 
 namespace OrleansMl.Client.Labeling;
 
-/// <summary>Labels rows manually, under the name of the client's API key.</summary>
+/// <summary>Labels dataset rows manually. Each label is attributed to the name of the client's API key.</summary>
 public sealed class ManualLabelsClient : IManualLabelsClient
 {
     private readonly GatewayTransport _transport;
@@ -12,9 +12,9 @@ public sealed class ManualLabelsClient : IManualLabelsClient
     /// <summary>Gets the rows that the caller should label next.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="count">The number of rows, 1 to 200.</param>
-    /// <param name="order">How rows are chosen.</param>
+    /// <param name="order">The strategy for choosing the rows to label next.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<LabelQueue> NextAsync(
         string labeling,
         int count = 10,
@@ -28,10 +28,13 @@ public sealed class ManualLabelsClient : IManualLabelsClient
 
     /// <summary>Changes the caller's labels, and returns once the changes are durable.</summary>
     /// <param name="labeling">The labeling's name.</param>
-    /// <param name="changes">1 to 10,000 changes, applied in order.</param>
-    /// <param name="commandId">An idempotency key; null generates one.</param>
-    /// <param name="cancellationToken">Cancels the wait; the labels may have been stored.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored. Also thrown if the server does not respond.</exception>
+    /// <param name="changes">The label changes, 1 to 10,000, which are applied in order.</param>
+    /// <param name="commandId">An idempotency key, or null to let the client generate one.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the labels may already have been stored.</param>
+    /// <exception cref="OrleansMlException">
+    /// A row or class is unknown (<c>invalid_input</c>), in which case no label is stored. The exception is also thrown if the cluster does
+    /// not respond.
+    /// </exception>
     public Task<LabelReceipt> SetAsync(
         string labeling,
         IReadOnlyList<LabelChange> changes,
@@ -52,12 +55,15 @@ public sealed class ManualLabelsClient : IManualLabelsClient
         return _transport.SendAsync<LabelReceipt>(call, cancellationToken);
     }
 
-    /// <summary>Gets rows whose labels are tied, disputed or probably wrong. Settle them with <see cref="LabelAction.Decide"/>.</summary>
+    /// <summary>Gets rows whose labels are tied, disputed or probably wrong. Set the final label of each returned row with <see cref="LabelAction.Decide"/>.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="count">The number of rows, 1 to 200.</param>
-    /// <param name="part">The part of the labeled rows to check for wrong labels, starting at 1. Each part has about 20,000 rows.</param>
+    /// <param name="part">
+    /// The number of the part of the labeled rows to check for wrong labels, counted from 1. The labeled rows are divided into parts of
+    /// about 20,000 rows.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<LabelQueue> ReviewAsync(
         string labeling,
         int count = 10,
@@ -70,25 +76,28 @@ public sealed class ManualLabelsClient : IManualLabelsClient
         );
 
     /// <summary>Counts the labels by class and by person.</summary>
-    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<LabelProgress> GetProgressAsync(
         string labeling,
         CancellationToken cancellationToken = default
     ) => GetAsync<LabelProgress>(At(labeling, "progress"), cancellationToken);
 
     /// <summary>Measures how well people agree on the rows that several of them labeled.</summary>
-    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<LabelAgreement> GetAgreementAsync(
         string labeling,
         CancellationToken cancellationToken = default
     ) => GetAsync<LabelAgreement>(At(labeling, "agreement"), cancellationToken);
 
-    /// <summary>Imports labels from a CSV, Excel, JSON or Parquet file, all or none.</summary>
+    /// <summary>Imports labels from a CSV, Excel, JSON or Parquet file. Either all labels in the file are stored, or no label is.</summary>
     /// <param name="labeling">The labeling's name.</param>
-    /// <param name="path">A file with the labels, and with <c>row_id</c> or the labeling's key columns.</param>
-    /// <param name="options">How to read the file.</param>
-    /// <param name="cancellationToken">Cancels the wait; the labels may have been stored.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for an unknown row or class, in which case nothing is stored. Also thrown if the server does not respond.</exception>
+    /// <param name="path">The file with the labels. The file must identify each row by a <c>row_id</c> column or by the labeling's key columns.</param>
+    /// <param name="options">The options for reading the file.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the labels may already have been stored.</param>
+    /// <exception cref="OrleansMlException">
+    /// A row or class is unknown (<c>invalid_input</c>), in which case no label is stored. The exception is also thrown if the cluster does
+    /// not respond.
+    /// </exception>
     public Task<LabelReceipt> ImportAsync(
         string labeling,
         string path,
@@ -115,9 +124,9 @@ public sealed class ManualLabelsClient : IManualLabelsClient
     /// <summary>Writes the manual labels to a CSV file, and returns its size in bytes.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="path">The file, which is created or replaced only when the export is complete.</param>
-    /// <param name="resolved">Whether to write each row's final label instead of each person's.</param>
+    /// <param name="resolved">Whether to write each row's final label instead of the label that each person gave.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such labeling, or no response.</exception>
+    /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<long> ExportAsync(
         string labeling,
         string path,

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Client.Models;
 
-/// <summary>The operations of <see cref="ModelsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="ModelsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IModelsClient
 {
     /// <inheritdoc cref="ModelsClient.ListAsync"/>

@@ -6,9 +6,12 @@ public enum ModelFile
     /// <summary>The ONNX graph used for serving, including preprocessing.</summary>
     Onnx = 0,
 
-    /// <summary>The weights from which training can continue, as safetensors. Imported versions have none.</summary>
+    /// <summary>The weights from which training can continue, as safetensors. Imported model versions have no weights file.</summary>
     Weights = 1,
 
-    /// <summary>An imported ONNX file as it was uploaded, before its graph was rewritten for serving. For any other version, the same as <see cref="Onnx"/>.</summary>
+    /// <summary>
+    /// An imported ONNX file as it was uploaded, before its graph was rewritten for serving. For a version that was not imported, the
+    /// original file is the same as the <see cref="Onnx"/> file.
+    /// </summary>
     Original = 2,
 }

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving.Watching;
 
 namespace OrleansMl.Client.Models;
 
-/// <summary>The model registry.</summary>
+/// <summary>Manages the models, versions and aliases in the model registry.</summary>
 public sealed class ModelsClient : IModelsClient
 {
     private readonly GatewayTransport _transport;
@@ -21,7 +21,7 @@ public sealed class ModelsClient : IModelsClient
     ) => _transport.At("api/v1/models").ListAsync<ModelSummary>(limit, cancellationToken);
 
     /// <summary>Lists a model's versions, newest first.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public IAsyncEnumerable<ModelVersionSummary> VersionsAsync(
         string model,
         int limit = int.MaxValue,
@@ -29,7 +29,7 @@ public sealed class ModelsClient : IModelsClient
     ) => Path(model).Add("versions").ListAsync<ModelVersionSummary>(limit, cancellationToken);
 
     /// <summary>Gets a model with its newest version, aliases and alias history.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<ModelSnapshot> GetAsync(
         string model,
         CancellationToken cancellationToken = default
@@ -37,35 +37,40 @@ public sealed class ModelsClient : IModelsClient
 
     /// <summary>Gets a version with its signature, lineage and scores.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<ModelVersionSnapshot> GetVersionAsync(
         string model,
         string reference = "latest",
         CancellationToken cancellationToken = default
     ) => Version(model, reference).GetAsync<ModelVersionSnapshot>(cancellationToken);
 
-    /// <summary>Gets the scores of a model's versions on the rows added by each version of their dataset, newest first.</summary>
+    /// <summary>Gets the scores of a model's versions, newest first. Scores are reported separately for the rows that each dataset version added.</summary>
     /// <param name="model">The model.</param>
     /// <param name="limit">The maximum number of versions, 1 to 200.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<ModelHistory> GetHistoryAsync(
         string model,
         int limit = 30,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("history").With("limit", limit).GetAsync<ModelHistory>(cancellationToken);
 
-    /// <summary>Points an alias at a version, atomically and with history.</summary>
+    /// <summary>Points an alias at a version atomically, and records the change in the alias history.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="alias">The alias; it may be new.</param>
+    /// <param name="alias">The name of a new or existing alias.</param>
     /// <param name="version">The version's number.</param>
-    /// <param name="expected">If given, the alias moves only if it currently points to this version (0: it does not exist).</param>
-    /// <param name="reason">The reason, recorded in the history.</param>
+    /// <param name="expected">
+    /// The version to which the alias must currently point for the move to succeed, or null to move unconditionally. Pass 0 to require that
+    /// the alias does not exist yet.
+    /// </param>
+    /// <param name="reason">The reason for the move, which is recorded in the alias history.</param>
     /// <param name="force">Whether to move the alias even if a serving silo could not load the version.</param>
-    /// <param name="cancellationToken">Cancels the wait; the alias may have been moved.</param>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the alias does not point to the expected version; no such version, or no response.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the alias may already have been moved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The alias does not point to the expected version (<c>conflict</c>), the new version does not exist, or the cluster did not respond.
+    /// </exception>
     public Task<ModelSnapshot> MoveAliasAsync(
         string model,
         string alias,
@@ -92,7 +97,9 @@ public sealed class ModelsClient : IModelsClient
             );
 
     /// <summary>Removes an alias.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the alias does not point to the expected version; no such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The alias does not point to the expected version (<c>conflict</c>), the model does not exist, or the cluster did not respond.
+    /// </exception>
     public Task<ModelSnapshot> RemoveAliasAsync(
         string model,
         string alias,
@@ -108,7 +115,7 @@ public sealed class ModelsClient : IModelsClient
             .DeleteAsync<ModelSnapshot>(cancellationToken);
 
     /// <summary>Sets whether a model's versions need approval before they are served, and who can approve them.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<ModelSnapshot> SetReviewAsync(
         string model,
         ReviewRules rules,
@@ -118,8 +125,8 @@ public sealed class ModelsClient : IModelsClient
             .Add("review")
             .PutAsync<ModelSnapshot>(GatewayContent.Json(rules), cancellationToken);
 
-    /// <summary>Proposes a version for the alias <c>champion</c>.</summary>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <summary>Requests approval for a version to receive the alias <c>champion</c>, which marks the version that is served by default.</summary>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<ModelSnapshot> ProposeAsync(
         string model,
         string reference,
@@ -127,13 +134,16 @@ public sealed class ModelsClient : IModelsClient
         CancellationToken cancellationToken = default
     ) => ReviewAsync(model, reference, "propose", new() { Reason = reason }, cancellationToken);
 
-    /// <summary>Approves a proposed version and, by default, makes it the champion before returning.</summary>
+    /// <summary>Approves a proposed version. By default, the method also points the alias <c>champion</c> at the version before returning.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
     /// <param name="reason">The reason for the approval.</param>
-    /// <param name="keepsAlias">Whether to leave the alias <c>champion</c> unchanged, for a canary or a flow to move.</param>
+    /// <param name="keepsAlias">Whether to leave the alias <c>champion</c> unchanged, so that a canary rollout or a workflow can move the alias later.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">Another reviewer must decide (<c>conflict</c>), the version was not proposed, or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The caller is not allowed to decide on this version, or the opposite decision was already made (<c>conflict</c>). The exception is
+    /// also thrown if the version was not proposed or the cluster does not respond.
+    /// </exception>
     public Task<ModelSnapshot> ApproveAsync(
         string model,
         string reference,
@@ -150,7 +160,10 @@ public sealed class ModelsClient : IModelsClient
         );
 
     /// <summary>Declines a proposed version.</summary>
-    /// <exception cref="OrleansMlException">Another reviewer must decide (<c>conflict</c>), the version was not proposed, or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The caller is not allowed to decide on this version, or the opposite decision was already made (<c>conflict</c>). The exception is
+    /// also thrown if the version was not proposed or the cluster does not respond.
+    /// </exception>
     public Task<ModelSnapshot> DeclineAsync(
         string model,
         string reference,
@@ -158,14 +171,14 @@ public sealed class ModelsClient : IModelsClient
         CancellationToken cancellationToken = default
     ) => ReviewAsync(model, reference, "decline", new() { Reason = reason }, cancellationToken);
 
-    /// <summary>Uploads an external ONNX file and registers it as a version. The model is loaded and run once before this returns.</summary>
-    /// <param name="model">The model; it may be new.</param>
-    /// <param name="path">The file, streamed.</param>
+    /// <summary>Uploads an external ONNX file and registers it as a version. The model is loaded and run once before the method returns.</summary>
+    /// <param name="model">The name of a new or existing model.</param>
+    /// <param name="path">The path of the ONNX file, which is streamed to the cluster.</param>
     /// <param name="options">Import options, such as class labels, external weight files and a sample request.</param>
     /// <param name="sent">Receives the number of bytes sent so far.</param>
-    /// <param name="cancellationToken">Cancels the upload; the version may have been registered.</param>
+    /// <param name="cancellationToken">Cancels the upload, but the version may already have been registered.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a file that isn't ONNX or can't be loaded. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The file is not an ONNX model or can't be loaded (<c>invalid_input</c>), or the cluster did not respond.</exception>
     public Task<ModelVersionSnapshot> ImportAsync(
         string model,
         string path,
@@ -195,15 +208,15 @@ public sealed class ModelsClient : IModelsClient
         );
     }
 
-    /// <summary>Downloads a version's file. The target is written atomically, after its SHA-256 is verified.</summary>
+    /// <summary>Downloads a version's file. The target file is written atomically, after its SHA-256 is verified.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
     /// <param name="file">The file to download.</param>
-    /// <param name="path">The target path; an existing file is replaced.</param>
+    /// <param name="path">The path to write to. An existing file at the path is replaced.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such version or file, a checksum mismatch, or no response.</exception>
-    /// <exception cref="IOException">The target can't be written.</exception>
+    /// <exception cref="OrleansMlException">The version or file does not exist, the download's checksum is wrong, or the cluster did not respond.</exception>
+    /// <exception cref="IOException">The target file can't be written.</exception>
     public Task<long> DownloadAsync(
         string model,
         string reference,
@@ -223,19 +236,23 @@ public sealed class ModelsClient : IModelsClient
     }
 
     /// <summary>Gets a model's serving policy.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<ServingPolicySnapshot> GetServingAsync(
         string model,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("serving").GetAsync<ServingPolicySnapshot>(cancellationToken);
 
-    /// <summary>Replaces a model's entire serving policy. Newly routed versions are first loaded on every serving silo.</summary>
+    /// <summary>Replaces a model's entire serving policy. Versions that start to receive traffic under the new policy are first loaded on every serving silo.</summary>
     /// <param name="model">The model.</param>
     /// <param name="policy">The new policy.</param>
-    /// <param name="expected">If given, the policy changes only if this is its current revision.</param>
+    /// <param name="expected">The revision that the current policy must have for the change to succeed, or null to change the policy unconditionally.</param>
     /// <param name="force">Whether to change the policy even if a serving silo could not load a version.</param>
-    /// <param name="cancellationToken">Cancels the wait; the policy may have been changed.</param>
-    /// <exception cref="OrleansMlException">The code is <c>invalid_input</c> if the policy is invalid. The code is <c>conflict</c> if the current revision is not the expected one, or if a silo can't serve a version. Also thrown if the model does not exist or the cluster does not respond.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the policy may already have been changed.</param>
+    /// <exception cref="OrleansMlException">
+    /// The error code is <c>invalid_input</c> if the policy is invalid. The error code is <c>conflict</c> if the policy's current revision
+    /// is not the expected one, or if a silo can't serve a version. The exception is also thrown if the model does not exist or the cluster
+    /// does not respond.
+    /// </exception>
     public Task<ServingPolicySnapshot> SetServingAsync(
         string model,
         ServingPolicy policy,
@@ -258,8 +275,8 @@ public sealed class ModelsClient : IModelsClient
                 cancellationToken
             );
 
-    /// <summary>Gets a model's traffic: statistics by version, shadows, the canary and past decisions.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <summary>Gets a model's traffic statistics by version, together with its shadow versions, its canary rollout and past rollout decisions.</summary>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<TrafficSnapshot> GetTrafficAsync(
         string model,
         CancellationToken cancellationToken = default
@@ -267,11 +284,17 @@ public sealed class ModelsClient : IModelsClient
 
     /// <summary>Compares two versions by their traffic statistics.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="baseline">The baseline version. The default is the canary's old version or, without a canary, the lowest version with traffic.</param>
-    /// <param name="candidate">The candidate version. The default is the canary's new version or, without a canary, the highest version with traffic.</param>
-    /// <param name="confidence">0.5 to 0.9999.</param>
+    /// <param name="baseline">
+    /// The baseline version. The default baseline is the old version of the canary rollout. Without a canary rollout, the default baseline
+    /// is the lowest-numbered version that has traffic.
+    /// </param>
+    /// <param name="candidate">
+    /// The candidate version. The default candidate is the new version of the canary rollout. Without a canary rollout, the default
+    /// candidate is the highest-numbered version that has traffic.
+    /// </param>
+    /// <param name="confidence">The confidence level of the comparison, from 0.5 to 0.9999.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such model, no such versions in its traffic, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, the versions to compare have no traffic, or the cluster did not respond.</exception>
     public Task<VersionComparison> CompareTrafficAsync(
         string model,
         int? baseline = null,
@@ -286,8 +309,8 @@ public sealed class ModelsClient : IModelsClient
             .With("confidence", confidence.ToString(CultureInfo.InvariantCulture))
             .GetAsync<VersionComparison>(cancellationToken);
 
-    /// <summary>Advances, promotes or rolls back a model's canary.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if there is no canary or it has ended; no such model, or no response.</exception>
+    /// <summary>Advances, promotes or rolls back a model's canary rollout.</summary>
+    /// <exception cref="OrleansMlException">No canary rollout is in progress (<c>conflict</c>), the model does not exist, or the cluster did not respond.</exception>
     public Task<TrafficSnapshot> MoveCanaryAsync(
         string model,
         CanaryAction action,
@@ -308,10 +331,10 @@ public sealed class ModelsClient : IModelsClient
                 cancellationToken
             );
 
-    /// <summary>Reports the outcomes of 1 to 1,000 predictions; each is counted once, by its ID.</summary>
+    /// <summary>Reports the actual outcomes of 1 to 1,000 predictions. Each outcome is counted only once per prediction ID.</summary>
     /// <exception cref="OrleansMlException">
-    /// <c>invalid_input</c> if any item is invalid (none is counted); <c>conflict</c> if the model's policy has no traffic section; or no
-    /// response.
+    /// A feedback item is invalid (<c>invalid_input</c>), in which case no item is counted. The exception is also thrown if the model's
+    /// serving policy has no <c>traffic</c> section (<c>conflict</c>) or the cluster does not respond.
     /// </exception>
     public Task<FeedbackResult> SendFeedbackAsync(
         string model,
@@ -326,14 +349,14 @@ public sealed class ModelsClient : IModelsClient
             );
 
     /// <summary>Gets live statistics of a monitored model's versions, compared with the training data.</summary>
-    /// <exception cref="OrleansMlException">No such model, the model is not monitored, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist or is not monitored, or the cluster did not respond.</exception>
     public Task<WatchSnapshot> GetWatchAsync(
         string model,
         CancellationToken cancellationToken = default
     ) => Path(model).Add("watch").GetAsync<WatchSnapshot>(cancellationToken);
 
     /// <summary>Gets a model's active and recently cleared alerts, newest first.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<IReadOnlyList<AlertSnapshot>> GetAlertsAsync(
         string model,
         CancellationToken cancellationToken = default

@@ -9,22 +9,25 @@ public sealed record ReportRequest
     /// <summary>The model, as <c>name</c> for its latest version, <c>name@version</c> or <c>name@alias</c>.</summary>
     public required string Model { get; init; }
 
-    /// <summary>Whether to compute the full report, which needs a compute slot.</summary>
+    /// <summary>Whether to compute the full report, which needs a compute slot (a CPU or GPU device), instead of the short report.</summary>
     public bool Full { get; init; }
 
-    /// <summary>The dataset to evaluate on, as <c>name</c> or <c>name@version</c>; null: the model's training dataset.</summary>
+    /// <summary>The dataset to evaluate on, as <c>name</c> or <c>name@version</c>, or null to use the model's training dataset.</summary>
     public string? Dataset { get; init; }
 
-    /// <summary><c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>. By default, a report on the training dataset uses the held-out rows, and a report on another dataset uses all rows.</summary>
+    /// <summary>
+    /// The dataset split to evaluate on: <c>test</c>, <c>validation</c>, <c>train</c> or <c>all</c>. By default, a report on the training
+    /// dataset uses the held-out rows, and a report on another dataset uses all rows.
+    /// </summary>
     public string? Split { get; init; }
 
-    /// <summary>The column with the ground truth; null: the model's first target.</summary>
+    /// <summary>The column with the ground truth, or null to use the model's first target column.</summary>
     public string? Label { get; init; }
 
     /// <summary>The columns to group the rows by. The report shows the metrics of each group.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
-    /// <summary>Further keys of the <c>report</c> task, such as <c>seed</c>, with strings, numbers, booleans or lists as values.</summary>
+    /// <summary>Additional settings of the <c>report</c> task by name, such as <c>seed</c>. Each setting's value is a string, number, boolean or list.</summary>
     public IReadOnlyDictionary<string, object> Settings { get; init; } =
         new Dictionary<string, object>();
 

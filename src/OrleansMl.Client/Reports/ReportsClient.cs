@@ -15,11 +15,11 @@ public sealed class ReportsClient : IReportsClient
     internal ReportsClient(GatewayTransport transport) =>
         (_transport, _work) = (transport, new WorkClient(transport));
 
-    /// <summary>Submits a report task; it is durable when this returns.</summary>
-    /// <param name="request">The model and the options.</param>
-    /// <param name="again">Whether to compute the report even if the stored one came from the same request.</param>
-    /// <param name="cancellationToken">Cancels the wait; the task may have been accepted.</param>
-    /// <exception cref="OrleansMlException">The request is invalid, or there was no response.</exception>
+    /// <summary>Submits a task that computes a model report. The task is stored durably before the method returns.</summary>
+    /// <param name="request">The model to report on, and the report's options.</param>
+    /// <param name="again">Whether to compute the report even if a report for the same request is already stored.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the task may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">The request is invalid, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> SubmitAsync(
         ReportRequest request,
         bool again = false,
@@ -36,11 +36,11 @@ public sealed class ReportsClient : IReportsClient
     }
 
     /// <summary>Submits a report task, waits for it and returns the report.</summary>
-    /// <param name="request">The model and the options.</param>
-    /// <param name="again">Whether to compute the report even if the stored one came from the same request.</param>
-    /// <param name="progress">Receives the task's states.</param>
+    /// <param name="request">The model to report on, and the report's options.</param>
+    /// <param name="again">Whether to compute the report even if a report for the same request is already stored.</param>
+    /// <param name="progress">Receives the task's state each time it changes.</param>
     /// <param name="cancellationToken">Cancels the wait, but not the task.</param>
-    /// <exception cref="OrleansMlException">The request is invalid, the task failed or was cancelled, or there was no response.</exception>
+    /// <exception cref="OrleansMlException">The request is invalid, the task failed or was cancelled, or the cluster did not respond.</exception>
     public async Task<ModelReport> ComputeAsync(
         ReportRequest request,
         bool again = false,
@@ -82,10 +82,10 @@ public sealed class ReportsClient : IReportsClient
 
     /// <summary>Gets a stored report. The caller must be allowed to read the model and the report's dataset.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
-    /// <param name="full">True: the full report; false: the short one; null: the newer of them.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
+    /// <param name="full">True for the full report, false for the short report, or null for whichever report is newer.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>not_found</c> if there is no such version or report. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The version or its report does not exist (<c>not_found</c>), or the cluster did not respond.</exception>
     public Task<ModelReport> GetAsync(
         string model,
         string reference,
@@ -95,11 +95,11 @@ public sealed class ReportsClient : IReportsClient
 
     /// <summary>Compares the stored reports of two versions of a model.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>.</param>
-    /// <param name="against">The version to compare with, in the same form.</param>
-    /// <param name="full">True: the full reports; false: the short ones; null: the newer of each version.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
+    /// <param name="against">The version to compare with, as a version number, an alias or <c>latest</c>.</param>
+    /// <param name="full">True to compare the full reports, false to compare the short reports, or null to compare each version's newest report.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>not_found</c> if a version or its report does not exist. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">A version or its report does not exist (<c>not_found</c>), or the cluster did not respond.</exception>
     public Task<ReportComparison> CompareAsync(
         string model,
         string reference,

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>A stream of a model's predictions for the rows of a file. Dispose it to end the call.</summary>
+/// <summary>A stream of a model's predictions for the rows of a file. Dispose the stream of predictions to end the call to the cluster.</summary>
 public sealed class FileAnswers : IDisposable
 {
     private const string ReadingHeader = "X-Table-Reading";
@@ -15,18 +15,19 @@ public sealed class FileAnswers : IDisposable
         (_response, Content) = (response, content);
 
     /// <summary>
-    /// The predictions: CSV with the file's columns first, or one JSON object per line. Reading throws if the response is truncated.
+    /// The predictions, either as CSV that starts with the input file's columns or as one JSON object per line. Reading the stream throws
+    /// an exception if the response is truncated.
     /// </summary>
     public Stream Content { get; }
 
-    /// <summary>Human-readable notes on how the file was parsed (separator, decimal mark, …).</summary>
+    /// <summary>Human-readable notes on how the file was parsed, such as the separator and the decimal mark.</summary>
     public IReadOnlyList<string> Reading =>
         _response.Headers.TryGetValues(ReadingHeader, out var values)
             ? Uri.UnescapeDataString(string.Concat(values))
                 .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             : [];
 
-    /// <summary>How features were joined to the rows; null: the model uses no feature view.</summary>
+    /// <summary>A summary of how features from the feature store were joined to the rows, or null if the model uses no feature view.</summary>
     public FeatureJoinSummary? Features =>
         _response.Headers.TryGetValues(FeaturesHeader, out var values)
             ? JsonSerializer.Deserialize<FeatureJoinSummary>(

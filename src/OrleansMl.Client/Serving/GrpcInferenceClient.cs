@@ -7,7 +7,10 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Runs models over gRPC: single requests with the resilience of <see cref="InferenceClient"/>, and streams. Thread-safe.</summary>
+/// <summary>
+/// Runs models over gRPC, with single requests or streams of requests. Single requests get the same retries, hedging and circuit breaker as
+/// in <see cref="InferenceClient"/>. Instances are thread-safe.
+/// </summary>
 public sealed class GrpcInferenceClient : IInferenceClient
 {
     private readonly InferenceClient _client;
@@ -36,15 +39,19 @@ public sealed class GrpcInferenceClient : IInferenceClient
     ) => _client.DescribeAsync(model, options, cancellationToken);
 
     /// <summary>
-    /// Streams requests over one call and returns the responses in request order. The gateway runs several concurrently and stops reading
-    /// while too many are in flight, which applies backpressure to <paramref name="requests"/>. A stream uses one gateway: if that fails,
-    /// the stream throws, and requests without a response can be resent.
+    /// Streams requests over one call and returns the responses in request order. The gateway runs several requests of the stream
+    /// concurrently. While too many requests are in flight, the gateway stops reading, which applies backpressure to
+    /// <paramref name="requests"/>. A stream uses a single gateway, and throws an exception if that gateway fails. After a stream fails,
+    /// you can resend the requests that got no response.
     /// </summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="requests">The requests; the memory of each must not change until its response arrives.</param>
-    /// <param name="options">The version, the key and the timeout for the whole stream (none by default).</param>
+    /// <param name="requests">The requests to send. Do not modify a request's tensor memory until its response arrives.</param>
+    /// <param name="options">The model version, routing key and timeout for the whole stream. By default, a stream has no timeout.</param>
     /// <param name="cancellationToken">Cancels the stream.</param>
-    /// <exception cref="OrleansMlException">The stream could not be opened, or broke. An invalid request does not throw; its error is returned in the stream.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The stream could not be opened, or broke. An invalid request causes no exception, because its error is returned as an item of the
+    /// stream.
+    /// </exception>
     public async IAsyncEnumerable<InferenceStreamAnswer> StreamAsync(
         string model,
         IAsyncEnumerable<InferenceRequest> requests,

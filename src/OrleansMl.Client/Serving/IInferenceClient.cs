@@ -4,19 +4,22 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>
-/// Runs models. A call returns the same response and throws the same exceptions over HTTP, over gRPC, or through a grain (from a silo
-/// or an Orleans client). Thread-safe.
+/// A client that runs models. A call returns the same response and throws the same exceptions over HTTP, over gRPC, or through a grain
+/// (from a silo or an Orleans client). Instances are thread-safe.
 /// </summary>
 public interface IInferenceClient : IDisposable
 {
     /// <summary>Runs a model on tensors.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="request">The input tensors, whose names must match the model's signature. Their memory must not change until the call is done.</param>
-    /// <param name="options">The call's options; null: <see cref="InferenceCallOptions.Default"/>.</param>
+    /// <param name="request">The input tensors, whose names must match the model's signature. Do not modify the tensors' memory until the call completes.</param>
+    /// <param name="options">The call's options, or null to use <see cref="InferenceCallOptions.Default"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>The response. Calling <see cref="InferenceResponse.Release"/> returns its memory to a pool, and is optional.</returns>
+    /// <returns>The model's response. You can optionally call <see cref="InferenceResponse.Release"/> to return the response's memory to a pool.</returns>
     /// <exception cref="InvalidInputException">The model name, version or timeout is invalid.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a tensor is wrong; no such model or version, a full queue, or no response in time.</exception>
+    /// <exception cref="OrleansMlException">
+    /// A tensor is invalid (<c>invalid_input</c>), the model or version does not exist, the request queue is full, or the cluster did not
+    /// respond in time.
+    /// </exception>
     Task<InferenceResponse> InferAsync(
         string model,
         InferenceRequest request,
@@ -26,9 +29,9 @@ public interface IInferenceClient : IDisposable
 
     /// <summary>Gets the inputs and outputs of the version that would serve a request.</summary>
     /// <param name="model">The model's name.</param>
-    /// <param name="options">Selects the version; null selects the version that serves requests by default.</param>
+    /// <param name="options">The options that select the model version, or null for the version that serves requests by default.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException">No such model or version, or no response in time.</exception>
+    /// <exception cref="OrleansMlException">The model or version does not exist, or the cluster did not respond in time.</exception>
     Task<ModelDescription> DescribeAsync(
         string model,
         InferenceCallOptions? options = null,

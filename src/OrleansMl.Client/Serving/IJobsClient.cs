@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>The operations of <see cref="JobsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="JobsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IJobsClient
 {
     /// <inheritdoc cref="JobsClient.SubmitAsync"/>

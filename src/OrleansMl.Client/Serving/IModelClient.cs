@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>The operations of <see cref="ModelClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="ModelClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IModelClient
 {
     /// <inheritdoc cref="ModelClient.Name"/>

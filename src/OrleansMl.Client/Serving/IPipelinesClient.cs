@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>The operations of <see cref="PipelinesClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="PipelinesClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IPipelinesClient
 {
     /// <inheritdoc cref="PipelinesClient.ListAsync"/>

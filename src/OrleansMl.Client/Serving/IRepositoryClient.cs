@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>The operations of <see cref="RepositoryClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="RepositoryClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IRepositoryClient
 {
     /// <inheritdoc cref="RepositoryClient.IndexAsync"/>

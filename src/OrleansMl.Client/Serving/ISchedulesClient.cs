@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>The operations of <see cref="SchedulesClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="SchedulesClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface ISchedulesClient
 {
     /// <inheritdoc cref="SchedulesClient.SetAsync"/>

@@ -1,11 +1,11 @@
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Images to classify: 8-bit pixels in the order image, height, width, channel, matching the model's signature.</summary>
+/// <summary>A batch of images to classify, as 8-bit pixels with the shape [image, height, width, channel]. The image dimensions must match the model's signature.</summary>
 public readonly struct ImageBatch
 {
-    /// <summary>Creates a batch from contiguous images.</summary>
-    /// <param name="pixels">All pixels; the memory must not change until the call is done.</param>
-    /// <param name="count">The number of images, at least 1; it must divide the number of pixels.</param>
+    /// <summary>Creates a batch from images that are stored consecutively in one buffer.</summary>
+    /// <param name="pixels">The pixels of all images. Do not modify the pixels until the prediction call completes.</param>
+    /// <param name="count">The number of images, at least 1. The number of pixels must be a multiple of the number of images.</param>
     /// <exception cref="ArgumentException">The pixels cannot be divided evenly among the images.</exception>
     public ImageBatch(ReadOnlyMemory<byte> pixels, int count)
     {
@@ -19,14 +19,14 @@ public readonly struct ImageBatch
         Count = count;
     }
 
-    /// <summary>All pixels.</summary>
+    /// <summary>The pixels of all images.</summary>
     public ReadOnlyMemory<byte> Pixels { get; }
 
     /// <summary>The number of images.</summary>
     public int Count { get; }
 
     /// <summary>Creates a batch by copying images of equal size.</summary>
-    /// <exception cref="ArgumentException">There are none, or their sizes differ.</exception>
+    /// <exception cref="ArgumentException">No images were given, or the images differ in size.</exception>
     public static ImageBatch Of(params IReadOnlyList<ReadOnlyMemory<byte>> images)
     {
         ArgumentNullException.ThrowIfNull(images);

@@ -7,21 +7,26 @@ public sealed record InferenceCallOptions
     public static InferenceCallOptions Default { get; } = new();
 
     /// <summary>
-    /// A version number, an alias or <c>latest</c>. Default: none; the model's traffic policy decides, falling back to the alias
-    /// <c>champion</c>, then the newest version.
+    /// The version, given as a version number, an alias or <c>latest</c>. By default, the model's traffic policy chooses the version. If
+    /// the model has no traffic policy, the version with the alias <c>champion</c> is used, or the newest version if that alias is not set.
     /// </summary>
     public string? Reference { get; init; }
 
     /// <summary>
-    /// A routing key that keeps a caller on one version of a traffic split, such as a user ID; at most 200 characters. Default: none.
+    /// An optional routing key of at most 200 characters, such as a user ID. When traffic is split between versions, requests with the same
+    /// routing key go to the same version.
     /// </summary>
     public string? Key { get; init; }
 
-    /// <summary>The timeout for the call, including all attempts. Default: the client's. The remaining time is sent with each attempt.</summary>
+    /// <summary>
+    /// The timeout for the call, including all attempts. By default, the client's timeout applies. Each attempt tells the server how much
+    /// of the timeout remains.
+    /// </summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// Whether a slow request may be hedged, if the client has hedging enabled. Default: true; requests of a sequence are never hedged.
+    /// Whether a slow request may be hedged (also sent to another endpoint), if the client has hedging enabled. By default, the request may
+    /// be hedged. Requests with a sequence ID are never hedged, because they change the model's state.
     /// </summary>
     public bool Hedge { get; init; } = true;
 }

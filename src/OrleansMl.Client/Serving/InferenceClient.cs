@@ -9,8 +9,8 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>
-/// Runs models over HTTP, gRPC or grains, with deadlines, retries, hedging and a circuit breaker per endpoint. Create one instance
-/// and share it: it is thread-safe and pools its connections.
+/// Runs models over HTTP, gRPC or grains, with deadlines, retries, hedging and a circuit breaker per endpoint. Create one client and share
+/// it, because the client is thread-safe and pools its connections.
 /// </summary>
 /// <example>
 /// <code>
@@ -37,8 +37,8 @@ public sealed class InferenceClient : IInferenceClient
         _tries = new InferenceTries(transport, endpoints, options);
     }
 
-    /// <summary>Creates an HTTP client with binary tensors.</summary>
-    /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
+    /// <summary>Creates an HTTP client, which by default sends tensors in the binary encoding.</summary>
+    /// <exception cref="InvalidInputException">An option is out of range. The error message names the option.</exception>
     public static InferenceClient OverHttp(OrleansMlClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -51,8 +51,8 @@ public sealed class InferenceClient : IInferenceClient
         );
     }
 
-    /// <summary>Creates a gRPC client; the endpoints are the gateways' gRPC addresses.</summary>
-    /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
+    /// <summary>Creates a gRPC client. The endpoints in the options must be the gateways' gRPC addresses.</summary>
+    /// <exception cref="InvalidInputException">An option is out of range. The error message names the option.</exception>
     public static GrpcInferenceClient OverGrpc(OrleansMlClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -67,12 +67,12 @@ public sealed class InferenceClient : IInferenceClient
     }
 
     /// <summary>
-    /// Creates a client that calls grains, for code in a silo and for Orleans clients. Orleans chooses the silo, so the endpoint, key,
-    /// hedging and circuit breaker options do not apply.
+    /// Creates a client that calls grains, for code in a silo and for Orleans clients. Orleans chooses the silo, so the options for
+    /// endpoints, the API key, hedging and the circuit breaker do not apply.
     /// </summary>
-    /// <param name="grains">A silo's <see cref="IGrainFactory"/>, or an Orleans client. Not disposed here.</param>
-    /// <param name="options">Limits and retries; null: the defaults.</param>
-    /// <exception cref="InvalidInputException">An option is out of range; the message names it.</exception>
+    /// <param name="grains">A silo's <see cref="IGrainFactory"/>, or an Orleans client. The inference client does not dispose the grain factory.</param>
+    /// <param name="options">The options for limits and retries, or null to use the defaults.</param>
+    /// <exception cref="InvalidInputException">An option is out of range. The error message names the option.</exception>
     public static InferenceClient OverGrains(
         IGrainFactory grains,
         OrleansMlClientOptions? options = null

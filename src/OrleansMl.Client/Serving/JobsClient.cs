@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Long-running inference: batch scoring of datasets, and requests that take minutes.</summary>
+/// <summary>Manages long-running inference jobs, which score whole datasets or run requests that take minutes.</summary>
 public sealed class JobsClient : IJobsClient
 {
     private const string Root = "api/v1/jobs";
@@ -10,11 +10,21 @@ public sealed class JobsClient : IJobsClient
 
     internal JobsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Submits a job that scores a dataset; it is durable when this returns.</summary>
-    /// <param name="document">YAML or JSON: model, dataset, split, keep, prefix, output.</param>
-    /// <param name="jobId">The job's id: the same ID with the same request returns the same job. Default: a new ID, reused for all attempts.</param>
-    /// <param name="cancellationToken">Cancels the wait; the job may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document, <c>invalid_input</c> where the rows don't fit the model, <c>conflict</c> for an id taken by a different request. Also thrown if the server does not respond.</exception>
+    /// <summary>Submits a job that scores a dataset. The job is stored durably before the method returns.</summary>
+    /// <param name="document">
+    /// The job's definition as YAML or JSON, with the keys <c>model</c>, <c>dataset</c>, <c>split</c>, <c>keep</c>, <c>prefix</c> and
+    /// <c>output</c>.
+    /// </param>
+    /// <param name="jobId">
+    /// The job's ID. Submitting the same ID and request again returns the existing job. By default, the client generates an ID and reuses
+    /// it when it retries the request.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the job may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">
+    /// The document is invalid (<c>invalid_config</c>, with error locations), or the dataset's rows do not match the model's inputs
+    /// (<c>invalid_input</c>). The exception is also thrown if the job ID belongs to a different request (<c>conflict</c>) or the cluster
+    /// does not respond.
+    /// </exception>
     public Task<InferenceJobSnapshot> SubmitAsync(
         string document,
         string? jobId = null,
@@ -28,14 +38,19 @@ public sealed class JobsClient : IJobsClient
             .PostAsync<InferenceJobSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Submits an Open Inference Protocol request to run in the background; it is durable when this returns.</summary>
+    /// <summary>Submits an Open Inference Protocol request to run in the background. The job is stored durably before the method returns.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="request">The request's JSON, UTF-8.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>; it is resolved now.</param>
+    /// <param name="request">The request as UTF-8 encoded JSON.</param>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. An alias or <c>latest</c> is resolved to a version when the job
+    /// is submitted.
+    /// </param>
     /// <param name="keepFor">How long the response is kept after the job ends.</param>
-    /// <param name="jobId">The job's id. Default: a new ID, reused for all attempts.</param>
-    /// <param name="cancellationToken">Cancels the wait; the job may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> where the tensors don't fit the model; no such model. Also thrown if the server does not respond.</exception>
+    /// <param name="jobId">The job's ID. By default, the client generates an ID and reuses it when it retries the request.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the job may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">
+    /// The tensors do not match the model's inputs (<c>invalid_input</c>), the model does not exist, or the cluster did not respond.
+    /// </exception>
     public Task<InferenceJobSnapshot> SubmitRequestAsync(
         string model,
         ReadOnlyMemory<byte> request,
@@ -60,14 +75,14 @@ public sealed class JobsClient : IJobsClient
     ) => _transport.At(Root).ListAsync<InferenceJobSummary>(limit, cancellationToken);
 
     /// <summary>Gets a job.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<InferenceJobSnapshot> GetAsync(
         string job,
         CancellationToken cancellationToken = default
     ) => Path(job).GetAsync<InferenceJobSnapshot>(cancellationToken);
 
-    /// <summary>Streams a job's states, from the current to the final one.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <summary>Streams a job's current state and each later state, until the job ends.</summary>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public IAsyncEnumerable<InferenceJobSnapshot> WatchAsync(
         string job,
         CancellationToken cancellationToken = default
@@ -79,8 +94,8 @@ public sealed class JobsClient : IJobsClient
                 cancellationToken
             );
 
-    /// <summary>Requests cancellation of a job. Has no effect on a finished job.</summary>
-    /// <exception cref="OrleansMlException">No such job, or no response.</exception>
+    /// <summary>Requests cancellation of a job. Cancelling a finished job has no effect.</summary>
+    /// <exception cref="OrleansMlException">The job does not exist, or the cluster did not respond.</exception>
     public Task<InferenceJobSnapshot> CancelAsync(
         string job,
         CancellationToken cancellationToken = default
@@ -88,7 +103,7 @@ public sealed class JobsClient : IJobsClient
 
     /// <summary>Saves a job's response as Open Inference Protocol JSON. The file is written atomically.</summary>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such job, or it has no result. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The job does not exist or has no result, or the cluster did not respond.</exception>
     public async Task<long> SaveResultAsync(
         string job,
         string path,
@@ -109,13 +124,13 @@ public sealed class JobsClient : IJobsClient
         return new FileInfo(path).Length;
     }
 
-    /// <summary>Downloads one Parquet part of a scored dataset and verifies its SHA-256.</summary>
+    /// <summary>Downloads one of the Parquet files (parts) that hold a scored dataset, and verifies the file's SHA-256.</summary>
     /// <param name="job">The job.</param>
-    /// <param name="part">The zero-based index of the part. Parts are in row order.</param>
+    /// <param name="part">The zero-based index of the part. The parts are numbered in the order of the dataset's rows.</param>
     /// <param name="path">The target path.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such job or part, or no response.</exception>
+    /// <exception cref="OrleansMlException">The job or part does not exist, or the cluster did not respond.</exception>
     public Task<long> DownloadPartAsync(
         string job,
         int part,

@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Requests predictions from one model. Thread-safe; reuse the instance to avoid fetching the model's signature again.</summary>
+/// <summary>Requests predictions from one model. The client is thread-safe. Reuse one instance to avoid fetching the model's signature again.</summary>
 public sealed class ModelClient : IModelClient
 {
     private readonly GatewayTransport _transport;
@@ -38,7 +38,10 @@ public sealed class ModelClient : IModelClient
     /// <summary>The model's name.</summary>
     public string Name { get; }
 
-    /// <summary>A version number, an alias or <c>latest</c>; null: the alias <c>champion</c> where it exists, else the newest.</summary>
+    /// <summary>
+    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is set, the version with the alias
+    /// <c>champion</c> is used, or the newest version if that alias is not set.
+    /// </summary>
     public string? Reference { get; }
 
     private string? Target { get; init; }
@@ -63,8 +66,9 @@ public sealed class ModelClient : IModelClient
     IModelClient IModelClient.WithTarget(string column) => WithTarget(column);
 
     /// <summary>
-    /// Returns a client whose files and datasets are not live traffic, so monitoring and the payload log skip their rows. This requires the
-    /// train permission; without it, the rows are scored and monitored. Other predictions are always monitored.
+    /// Returns a client that scores files and datasets without recording their rows in monitoring or the payload log, because the rows are
+    /// not live traffic. Skipping monitoring requires the train permission. If the caller lacks the train permission, the rows are still
+    /// scored, but they are monitored. Predictions for inputs other than files and datasets are always monitored.
     /// </summary>
     public ModelClient WithUnmonitoredTables() =>
         new(_transport, _inference, _models, Name, Reference)
@@ -80,7 +84,7 @@ public sealed class ModelClient : IModelClient
     /// Returns a client that also explains each row of the files and datasets that it scores. A CSV result gains the columns
     /// <c>explained_class</c> (for a classifier), <c>explained_value</c>, <c>base_value</c> and one <c>contribution_COLUMN</c> per input.
     /// </summary>
-    /// <param name="explain">The method and its options.</param>
+    /// <param name="explain">The explanation method and its options.</param>
     public ModelClient WithExplainedTables(ExplanationRequest explain)
     {
         ArgumentNullException.ThrowIfNull(explain);
@@ -96,11 +100,14 @@ public sealed class ModelClient : IModelClient
         WithExplainedTables(explain);
 
     /// <summary>Runs the model on input tensors, whose names must match the model's signature.</summary>
-    /// <param name="inputs">All the model's inputs; the first dimension is the batch.</param>
-    /// <param name="outputs">Names of the outputs wanted; none means all.</param>
+    /// <param name="inputs">One tensor for each of the model's inputs, with the batch as the first dimension.</param>
+    /// <param name="outputs">The names of the outputs to return. If no names are given, all outputs are returned.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The model name or version is invalid.</exception>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a name, type or shape is wrong; no such model, a full queue, or no response.</exception>
+    /// <exception cref="OrleansMlException">
+    /// A tensor's name, type or shape is wrong (<c>invalid_input</c>), the model does not exist, the request queue is full, or the cluster
+    /// did not respond.
+    /// </exception>
     public Task<InferenceResponse> PredictAsync(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string>? outputs = null,
@@ -116,10 +123,10 @@ public sealed class ModelClient : IModelClient
         );
     }
 
-    /// <summary>Classifies images. The model must have one input, of type UINT8; pixels are sent unchanged.</summary>
+    /// <summary>Classifies images. The model must have a single input of type UINT8, because the pixels are sent unchanged.</summary>
     /// <exception cref="InvalidInputException">The model's input is not an image, or the images have the wrong number of pixels.</exception>
     /// <exception cref="InvalidOperationException">The model is not a classifier.</exception>
-    /// <exception cref="OrleansMlException">No such model, a full queue, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, the request queue is full, or the cluster did not respond.</exception>
     public async Task<ClassificationResponse> PredictAsync(
         ImageBatch images,
         CancellationToken cancellationToken = default
@@ -153,10 +160,13 @@ public sealed class ModelClient : IModelClient
     }
 
     /// <summary>
-    /// Predicts from named features: one dictionary per example, with one value per model feature (a number, string, boolean or array of
-    /// numbers).
+    /// Requests predictions for examples, each given as a dictionary from feature name to value. Each of the model's features needs one
+    /// value: a number, string, boolean or array of numbers.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when a feature is missing, unknown or of a wrong type; no such model, a full queue, or no response.</exception>
+    /// <exception cref="OrleansMlException">
+    /// A feature is missing, unknown or of the wrong type (<c>invalid_input</c>). The exception is also thrown if the model does not exist,
+    /// the request queue is full or the cluster does not respond.
+    /// </exception>
     public Task<PredictionResponse> PredictAsync(
         IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
         CancellationToken cancellationToken = default
@@ -172,10 +182,11 @@ public sealed class ModelClient : IModelClient
     }
 
     /// <summary>
-    /// Predicts and explains. In addition to the model's outputs, each prediction has <c>explanation_FEATURE</c> (the contribution of the
-    /// feature, element or patch), <c>explanation_value</c>, <c>explanation_base</c> and <c>explanation_target</c>.
+    /// Returns predictions together with their explanations. In addition to the model's outputs, each prediction has
+    /// <c>explanation_value</c>, <c>explanation_base</c>, <c>explanation_target</c> and one <c>explanation_FEATURE</c> per feature.
+    /// <c>explanation_FEATURE</c> holds the contribution of the feature, or of each of its elements or image patches.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> also if the explanation request is invalid or too expensive.</exception>
+    /// <exception cref="OrleansMlException">The prediction failed, or the explanation request is invalid or too expensive to compute (<c>invalid_input</c>).</exception>
     public Task<PredictionResponse> ExplainAsync(
         IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
         ExplanationRequest explain,
@@ -194,10 +205,10 @@ public sealed class ModelClient : IModelClient
 
     /// <summary>Computes interventional SHAP values: exactly for trees and linear models, and by sampling for others.</summary>
     /// <param name="instances">The rows to explain.</param>
-    /// <param name="background">1 to 1,000 rows to compare them with, such as a random sample of the training data.</param>
-    /// <param name="options">The output and the class to explain; null: the defaults.</param>
+    /// <param name="background">The background data against which rows are explained: 1 to 1,000 rows, such as a random sample of the training data.</param>
+    /// <param name="options">The output and the class to explain, or null to use the defaults.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> if a row or an option is invalid, or the request is too expensive.</exception>
+    /// <exception cref="OrleansMlException">A row or an option is invalid, or the request is too expensive to compute (<c>invalid_input</c>).</exception>
     public Task<ShapResponse> ComputeShapValuesAsync(
         IReadOnlyList<IReadOnlyDictionary<string, object?>> instances,
         IReadOnlyList<IReadOnlyDictionary<string, object?>> background,
@@ -222,13 +233,19 @@ public sealed class ModelClient : IModelClient
             );
     }
 
-    /// <summary>Predicts the rows of a file in any importable format. The file and the predictions are streamed, whatever their size.</summary>
-    /// <param name="open">Opens the file; called for each attempt.</param>
-    /// <param name="name">Its name, for messages.</param>
+    /// <summary>
+    /// Scores the rows of a file in any format that dataset imports support. The file and the predictions are streamed, not loaded into
+    /// memory, so they can be of any size.
+    /// </summary>
+    /// <param name="open">A function that opens the file, which the client calls once for each attempt.</param>
+    /// <param name="name">The file name to show in error messages.</param>
     /// <param name="options">Parsing options that override the detected ones.</param>
     /// <param name="asLines">Whether to return one JSON object per row instead of CSV.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when the file lacks a column of the model or can't be read; no such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The file can't be read or lacks a column that the model needs (<c>invalid_input</c>), the model does not exist, or the cluster did
+    /// not respond.
+    /// </exception>
     public async Task<FileAnswers> PredictFileAsync(
         Func<Stream> open,
         string name,
@@ -264,12 +281,15 @@ public sealed class ModelClient : IModelClient
         );
     }
 
-    /// <summary>Predicts the rows of a dataset on the cluster, streamed as one JSON object per row.</summary>
+    /// <summary>Scores the rows of a dataset that is stored on the cluster, and streams the predictions as one JSON object per row.</summary>
     /// <param name="dataset">The dataset's name.</param>
-    /// <param name="version">Its version; null: the latest.</param>
-    /// <param name="split"><c>train</c>, <c>validation</c> or <c>test</c>; null: all rows.</param>
+    /// <param name="version">The dataset's version number, or null for the newest version.</param>
+    /// <param name="split">The split to score (<c>train</c>, <c>validation</c> or <c>test</c>), or null to score all rows.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> when the dataset lacks a column of the model; no such model or dataset, or no response.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The dataset lacks a column that the model needs (<c>invalid_input</c>), the model or dataset does not exist, or the cluster did not
+    /// respond.
+    /// </exception>
     public async Task<FileAnswers> PredictDatasetAsync(
         string dataset,
         int? version = null,
@@ -298,8 +318,8 @@ public sealed class ModelClient : IModelClient
         );
     }
 
-    /// <summary>Predicts one example from named features.</summary>
-    /// <exception cref="OrleansMlException">The same errors as the overload for several examples.</exception>
+    /// <summary>Requests a prediction for one example, given as feature values by name.</summary>
+    /// <exception cref="OrleansMlException">The method throws the same errors as the overload for several examples.</exception>
     public async Task<Prediction> PredictAsync(
         IReadOnlyDictionary<string, object?> instance,
         CancellationToken cancellationToken = default
@@ -316,7 +336,7 @@ public sealed class ModelClient : IModelClient
     }
 
     /// <summary>Gets the signature of the version currently being served.</summary>
-    /// <exception cref="OrleansMlException">No such model, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<ModelSignature> GetSignatureAsync(CancellationToken cancellationToken = default) =>
         LoadSignatureAsync(cancellationToken);
 

@@ -18,12 +18,21 @@ public sealed class PipelinesClient : IPipelinesClient
     ) => _transport.At(Root).ListAsync<ModelSummary>(limit, cancellationToken);
 
     /// <summary>Validates a pipeline against the models that it names, and saves it as the next version.</summary>
-    /// <param name="pipeline">The pipeline's name; it may be new, and must not be a model's name.</param>
-    /// <param name="document">YAML or JSON, at most 64 KiB.</param>
-    /// <param name="expected">If given, the pipeline is saved only if this is its newest version (0: it does not exist).</param>
-    /// <param name="commandId">A retry with the same ID gets the original response. Default: a new ID, reused for all attempts.</param>
-    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), the name belongs to a model or <paramref name="expected"/> is not the newest version (<c>conflict</c>), or the cluster did not respond.</exception>
+    /// <param name="pipeline">The name of a new or existing pipeline, which must not be the name of a model.</param>
+    /// <param name="document">The pipeline's definition as YAML or JSON, at most 64 KiB.</param>
+    /// <param name="expected">
+    /// The number that the pipeline's newest version must have for the save to succeed, or null to save unconditionally. Pass 0 to require
+    /// that the pipeline does not exist yet.
+    /// </param>
+    /// <param name="commandId">
+    /// An idempotency key: a retry with the same ID gets the original response. By default, the client generates an ID and reuses it when
+    /// it retries the request.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The document is invalid (<c>invalid_config</c>, with error locations), or the cluster did not respond. The error code is
+    /// <c>conflict</c> if the pipeline's name belongs to a model, or if <paramref name="expected"/> is not the newest version.
+    /// </exception>
     public Task<ModelVersionSnapshot> SaveAsync(
         string pipeline,
         string document,
@@ -41,9 +50,9 @@ public sealed class PipelinesClient : IPipelinesClient
             .PutAsync<ModelVersionSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Checks a pipeline against the models that it names; nothing is saved.</summary>
+    /// <summary>Checks a pipeline against the models that it names, without saving the pipeline.</summary>
     /// <returns>The pipeline's inputs and outputs.</returns>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the document. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), or the cluster did not respond.</exception>
     public Task<ModelSignature> ValidateAsync(
         string document,
         CancellationToken cancellationToken = default
@@ -56,11 +65,14 @@ public sealed class PipelinesClient : IPipelinesClient
             .PostAsync<ModelSignature>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Gets a pipeline version with its document.</summary>
+    /// <summary>Gets a pipeline version with the document that defines it.</summary>
     /// <param name="pipeline">The pipeline.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>. Default: the alias <c>champion</c> where it exists, else the newest.</param>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. The default is the version with the alias <c>champion</c>, or the
+    /// newest version if that alias is not set.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such pipeline, or no response.</exception>
+    /// <exception cref="OrleansMlException">The pipeline does not exist, or the cluster did not respond.</exception>
     public Task<ModelVersionSnapshot> GetAsync(
         string pipeline,
         string? reference = null,

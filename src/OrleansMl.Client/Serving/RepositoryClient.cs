@@ -12,7 +12,7 @@ public sealed class RepositoryClient : IRepositoryClient
 
     internal RepositoryClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Lists all versions with their states.</summary>
+    /// <summary>Lists all model versions with their loading states.</summary>
     /// <param name="readyOnly">Whether to list only ready versions.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -29,31 +29,40 @@ public sealed class RepositoryClient : IRepositoryClient
 
     /// <summary>Loads a version on every serving silo.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the served version.</param>
-    /// <param name="cancellationToken">Cancels the wait; the version may have been loaded.</param>
-    /// <exception cref="OrleansMlException">No such version; <c>unavailable</c> when it can't be loaded. Also thrown if the server does not respond.</exception>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the call applies to the version that is
+    /// currently served.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the version may already have been loaded.</param>
+    /// <exception cref="OrleansMlException">The version does not exist, the version can't be loaded (<c>unavailable</c>), or the cluster did not respond.</exception>
     public Task LoadAsync(
         string model,
         string? reference = null,
         CancellationToken cancellationToken = default
     ) => ChangeAsync(model, "load", reference, cancellationToken);
 
-    /// <summary>Unloads a version; requests for it are rejected until it is loaded again.</summary>
+    /// <summary>Unloads a model version. Requests for an unloaded version are rejected until the version is loaded again.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the served version.</param>
-    /// <param name="cancellationToken">Cancels the wait; the version may have been unloaded.</param>
-    /// <exception cref="OrleansMlException">No such version, or no response.</exception>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the call applies to the version that is
+    /// currently served.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the version may already have been unloaded.</param>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task UnloadAsync(
         string model,
         string? reference = null,
         CancellationToken cancellationToken = default
     ) => ChangeAsync(model, "unload", reference, cancellationToken);
 
-    /// <summary>Gets statistics per version since the silos started, summed across silos.</summary>
-    /// <param name="model">The model; null: all that were called.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>; null: all the model's versions that were called.</param>
+    /// <summary>Gets each model version's serving statistics, counted since the silos started and summed across silos.</summary>
+    /// <param name="model">The model's name, or null for all models that have received requests.</param>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the result covers all versions of the
+    /// model that have received requests.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such model or version, or no response.</exception>
+    /// <exception cref="OrleansMlException">The model or version does not exist, or the cluster did not respond.</exception>
     public async Task<IReadOnlyList<VersionStatistics>> StatisticsAsync(
         string? model = null,
         string? reference = null,

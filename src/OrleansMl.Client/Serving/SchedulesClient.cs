@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Schedules: batch scoring at the times of a cron expression.</summary>
+/// <summary>Manages schedules, which run batch scoring at the times that a cron expression specifies.</summary>
 public sealed class SchedulesClient : ISchedulesClient
 {
     private const string Root = "api/v1/schedules";
@@ -10,12 +10,19 @@ public sealed class SchedulesClient : ISchedulesClient
 
     internal SchedulesClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Creates or replaces a schedule; saving the same document again has no effect.</summary>
-    /// <param name="schedule">Its name, at most 70 characters.</param>
-    /// <param name="document">YAML or JSON: cron, time_zone, batch, overlap, misfire and more.</param>
-    /// <param name="expected">If given, the document is saved only if this is its current revision (0: it does not exist).</param>
-    /// <param name="cancellationToken">Cancels the wait; the document may have been saved.</param>
-    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), the schedule's times or scoring job are invalid (<c>invalid_input</c>), <paramref name="expected"/> is not the current revision (<c>conflict</c>), or the cluster did not respond.</exception>
+    /// <summary>Creates or replaces a schedule. Saving the same document again has no effect.</summary>
+    /// <param name="schedule">The schedule's name, at most 70 characters.</param>
+    /// <param name="document">The schedule's definition as YAML or JSON, with keys such as <c>cron</c>, <c>time_zone</c>, <c>batch</c>, <c>overlap</c> and <c>misfire</c>.</param>
+    /// <param name="expected">
+    /// The revision that the schedule must have for the document to be saved, or null to save unconditionally. Pass 0 to require that the
+    /// schedule does not exist yet.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
+    /// <exception cref="OrleansMlException">
+    /// The document is invalid (<c>invalid_config</c>, with error locations), or the schedule's times or scoring job are invalid
+    /// (<c>invalid_input</c>). The exception is also thrown if <paramref name="expected"/> is not the current revision (<c>conflict</c>) or
+    /// the cluster does not respond.
+    /// </exception>
     public Task<BatchScheduleSnapshot> SetAsync(
         string schedule,
         string document,
@@ -29,11 +36,11 @@ public sealed class SchedulesClient : ISchedulesClient
             .PutAsync<BatchScheduleSnapshot>(GatewayContent.Yaml(document), cancellationToken);
     }
 
-    /// <summary>Validates a schedule and previews its firing times, without saving it.</summary>
-    /// <param name="document">YAML or JSON.</param>
-    /// <param name="count">The number of firings to preview, 1 to 100.</param>
+    /// <summary>Validates a schedule and previews the times at which it would run, without saving the schedule.</summary>
+    /// <param name="document">The schedule's definition as YAML or JSON.</param>
+    /// <param name="count">The number of run times to preview, 1 to 100.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">The document, its times or its batch is invalid. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The schedule's document, times or scoring job are invalid, or the cluster did not respond.</exception>
     public Task<SchedulePreview> ValidateAsync(
         string document,
         int count = 10,
@@ -55,18 +62,18 @@ public sealed class SchedulesClient : ISchedulesClient
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<BatchScheduleSummary>(limit, cancellationToken);
 
-    /// <summary>Gets a schedule with its next firings and the outcomes of recent ones.</summary>
-    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
+    /// <summary>Gets a schedule with its next run times and the outcomes of its recent runs.</summary>
+    /// <exception cref="OrleansMlException">The schedule does not exist, or the cluster did not respond.</exception>
     public Task<BatchScheduleSnapshot> GetAsync(
         string schedule,
         CancellationToken cancellationToken = default
     ) => Path(schedule).GetAsync<BatchScheduleSnapshot>(cancellationToken);
 
-    /// <summary>Gets a schedule's next firing times.</summary>
+    /// <summary>Gets the next times at which a schedule runs.</summary>
     /// <param name="schedule">The schedule.</param>
-    /// <param name="count">The number of firings, 1 to 100.</param>
+    /// <param name="count">The number of run times to return, 1 to 100.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
+    /// <exception cref="OrleansMlException">The schedule does not exist, or the cluster did not respond.</exception>
     public Task<SchedulePreview> NextAsync(
         string schedule,
         int count = 10,
@@ -78,24 +85,30 @@ public sealed class SchedulesClient : ISchedulesClient
             .GetAsync<SchedulePreview>(cancellationToken);
 
     /// <summary>Pauses a schedule.</summary>
-    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
+    /// <exception cref="OrleansMlException">The schedule does not exist, or the cluster did not respond.</exception>
     public Task<BatchScheduleSnapshot> PauseAsync(
         string schedule,
         CancellationToken cancellationToken = default
     ) => Path(schedule).Add("pause").PostAsync<BatchScheduleSnapshot>(cancellationToken);
 
-    /// <summary>Resumes a paused schedule; firings missed during the pause are skipped.</summary>
-    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
+    /// <summary>Resumes a paused schedule. Runs that were due during the pause are skipped.</summary>
+    /// <exception cref="OrleansMlException">The schedule does not exist, or the cluster did not respond.</exception>
     public Task<BatchScheduleSnapshot> ResumeAsync(
         string schedule,
         CancellationToken cancellationToken = default
     ) => Path(schedule).Add("resume").PostAsync<BatchScheduleSnapshot>(cancellationToken);
 
-    /// <summary>Fires a schedule now, regardless of its cron expression. The overlap policy still applies.</summary>
+    /// <summary>
+    /// Runs a schedule now, regardless of its cron expression. If the schedule's previous job is still running, the schedule's overlap
+    /// policy decides what happens.
+    /// </summary>
     /// <param name="schedule">The schedule.</param>
-    /// <param name="commandId">The same ID returns the same firing. Default: a new ID, reused for all attempts.</param>
-    /// <param name="cancellationToken">Cancels the wait; the schedule may have fired.</param>
-    /// <exception cref="OrleansMlException">No such schedule, or no response.</exception>
+    /// <param name="commandId">
+    /// An idempotency key: repeating an ID returns the original run. By default, the client generates an ID and reuses it when it retries
+    /// the request.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the schedule may already have run.</param>
+    /// <exception cref="OrleansMlException">The schedule does not exist, or the cluster did not respond.</exception>
     public Task<ScheduleFiring> RunAsync(
         string schedule,
         string? commandId = null,
@@ -106,7 +119,7 @@ public sealed class SchedulesClient : ISchedulesClient
             .With("commandId", commandId ?? CommandId.New(_transport.Options.TimeProvider))
             .PostAsync<ScheduleFiring>(cancellationToken);
 
-    /// <summary>Deletes a schedule; its jobs continue.</summary>
+    /// <summary>Deletes a schedule. Jobs that the schedule has already started continue.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task DeleteAsync(string schedule, CancellationToken cancellationToken = default)
     {

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Converts between arrays and tensors. Elements are row-major, and are checked against the shape when a tensor is created.</summary>
+/// <summary>Converts between arrays and tensors. Elements are in row-major order. When a tensor is created, the number of elements is checked against its shape.</summary>
 public static class TensorData
 {
     private static readonly TextValue Texts = new();
@@ -70,23 +70,23 @@ public static class TensorData
         return Make(name, "BYTES", data.WrittenMemory, shape);
     }
 
-    /// <summary>The elements of an FP32 tensor.</summary>
+    /// <summary>Returns the elements of an FP32 tensor.</summary>
     /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static float[] AsFloat32(this InferenceTensor tensor) => As<float>(tensor, "FP32");
 
-    /// <summary>The elements of an FP64 tensor.</summary>
+    /// <summary>Returns the elements of an FP64 tensor.</summary>
     /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static double[] AsFloat64(this InferenceTensor tensor) => As<double>(tensor, "FP64");
 
-    /// <summary>The elements of an INT64 tensor.</summary>
+    /// <summary>Returns the elements of an INT64 tensor.</summary>
     /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static long[] AsInt64(this InferenceTensor tensor) => As<long>(tensor, "INT64");
 
-    /// <summary>The elements of a BOOL tensor.</summary>
+    /// <summary>Returns the elements of a BOOL tensor.</summary>
     /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static bool[] AsBoolean(this InferenceTensor tensor) => As<bool>(tensor, "BOOL");
 
-    /// <summary>The elements of a BYTES tensor, as UTF-8.</summary>
+    /// <summary>Returns the elements of a BYTES tensor, decoded as UTF-8 strings.</summary>
     /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static IReadOnlyList<string> AsText(this InferenceTensor tensor)
     {

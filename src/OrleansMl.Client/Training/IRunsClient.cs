@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Training;
 
 namespace OrleansMl.Client.Training;
 
-/// <summary>The operations of <see cref="RunsClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="RunsClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IRunsClient
 {
     /// <inheritdoc cref="RunsClient.SubmitAsync(string, TrainingRunId?, CancellationToken)"/>

@@ -11,24 +11,28 @@ public sealed partial class RunsClient : IRunsClient
 
     internal RunsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Submits a run; it is durable when this returns.</summary>
-    /// <param name="yaml">The configuration.</param>
+    /// <summary>Submits a training run. The run is stored durably before the method returns.</summary>
+    /// <param name="yaml">The training configuration as YAML.</param>
     /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. By default, the client generates an ID and reuses it when it retries the request.</param>
-    /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>conflict</c> for an id taken by another configuration, <c>not_found</c> for an unknown dataset, <c>overloaded</c> for a full queue. Also thrown if the server does not respond.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the run may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">
+    /// The YAML is invalid (<c>invalid_config</c>, with error locations), the run ID belongs to a different configuration
+    /// (<c>conflict</c>), or the dataset does not exist (<c>not_found</c>). The exception is also thrown if the run queue is full
+    /// (<c>overloaded</c>) or the cluster does not respond.
+    /// </exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         TrainingRunId? runId = null,
         CancellationToken cancellationToken = default
     ) => SubmitAsync(yaml, priority: 0, reuse: false, runId, cancellationToken);
 
-    /// <summary>Submits a run with a priority; it is durable when this returns.</summary>
-    /// <param name="yaml">The configuration.</param>
-    /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
+    /// <summary>Submits a training run with a priority. The run is stored durably before the method returns.</summary>
+    /// <param name="yaml">The training configuration as YAML.</param>
+    /// <param name="priority">The scheduling priority, from -100 to 100. Work with a higher priority runs sooner.</param>
     /// <param name="reuse">Whether to return an earlier run with the same configuration and data instead of starting a new one.</param>
     /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. By default, the client generates an ID and reuses it when it retries the request.</param>
-    /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
-    /// <exception cref="OrleansMlException">The same errors as the overload without a priority.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the run may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">The method throws the same errors as the overload without a priority.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         int priority,
@@ -43,12 +47,15 @@ public sealed partial class RunsClient : IRunsClient
             cancellationToken
         );
 
-    /// <summary>Submits a run with options, such as a sanity check; it is durable when this returns.</summary>
-    /// <param name="yaml">The configuration.</param>
+    /// <summary>Submits a training run with options, such as a sanity check. The run is stored durably before the method returns.</summary>
+    /// <param name="yaml">The training configuration as YAML.</param>
     /// <param name="options">The options.</param>
-    /// <param name="runId">The run's ID. Submitting the same ID and configuration again returns the existing run. If null, the client generates an ID and reuses it when it retries the request.</param>
-    /// <param name="cancellationToken">Cancels the wait; the run may have been accepted.</param>
-    /// <exception cref="OrleansMlException">The same errors as the overload without options.</exception>
+    /// <param name="runId">
+    /// The run's ID. Submitting the same ID and configuration again returns the existing run. If no ID is given, the client generates an ID
+    /// and reuses it when it retries the request.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the run may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">The method throws the same errors as the overload without options.</exception>
     public Task<TrainingRunSnapshot> SubmitAsync(
         string yaml,
         RunSubmitOptions options,
@@ -69,9 +76,13 @@ public sealed partial class RunsClient : IRunsClient
     }
 
     /// <summary>
-    /// Resolves a configuration without submitting it, and returns the columns, types, rows, network and settings inferred from the data.
+    /// Validates a training configuration and fills in its defaults, without submitting a run. The result shows the columns, types, row
+    /// counts, network and settings inferred from the data.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_config</c> with error locations in the YAML, <c>not_found</c> for an unknown dataset. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The YAML is invalid (<c>invalid_config</c>, with error locations), the dataset does not exist (<c>not_found</c>), or the cluster did
+    /// not respond.
+    /// </exception>
     public Task<RunCheck> CheckAsync(string yaml, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(yaml);
@@ -83,10 +94,13 @@ public sealed partial class RunsClient : IRunsClient
     }
 
     /// <summary>Generates a ready-to-train configuration for a dataset, as commented YAML.</summary>
-    /// <param name="dataset">Its name, optionally with a version: <c>iris</c>, <c>iris@3</c>.</param>
+    /// <param name="dataset">The dataset's name, optionally with a version, such as <c>iris</c> or <c>iris@3</c>.</param>
     /// <param name="targets">The columns to predict, one or more.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c> for a column that does not exist or can't be predicted, <c>not_found</c> for an unknown dataset. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// A target column does not exist or can't be predicted (<c>invalid_input</c>), the dataset does not exist (<c>not_found</c>), or the
+    /// cluster did not respond.
+    /// </exception>
     public async Task<string> GetTemplateAsync(
         string dataset,
         IReadOnlyList<string> targets,
@@ -109,16 +123,16 @@ public sealed partial class RunsClient : IRunsClient
     }
 
     /// <summary>Gets a run.</summary>
-    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
+    /// <exception cref="OrleansMlException">The run does not exist, or the cluster did not respond.</exception>
     public Task<TrainingRunSnapshot> GetAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => Path(run).GetAsync<TrainingRunSnapshot>(cancellationToken);
 
     /// <summary>Lists runs, newest first.</summary>
-    /// <param name="phases">The phases to include; empty means all.</param>
+    /// <param name="phases">The phases (run states) to include, or an empty list to include runs in every phase.</param>
     /// <param name="limit">The maximum number of results.</param>
-    /// <param name="cancellationToken">Cancels the list.</param>
+    /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public IAsyncEnumerable<TrainingRunSummary> ListAsync(
         IReadOnlyCollection<TrainingRunPhase>? phases = null,
@@ -132,12 +146,12 @@ public sealed partial class RunsClient : IRunsClient
         return path.ListAsync<TrainingRunSummary>(limit, cancellationToken);
     }
 
-    /// <summary>Gets a run's metric points by step, evenly downsampled.</summary>
+    /// <summary>Gets the points of a run's metric curves, ordered by step. Long curves are downsampled evenly.</summary>
     /// <param name="run">The run.</param>
-    /// <param name="series"><c>step</c>, <c>train</c>, <c>validation</c> or <c>test</c>; null means all.</param>
-    /// <param name="limit">1 to 10,000.</param>
+    /// <param name="series">The metric series to return (<c>step</c>, <c>train</c>, <c>validation</c> or <c>test</c>), or null for all series.</param>
+    /// <param name="limit">The maximum number of points, 1 to 10,000.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
+    /// <exception cref="OrleansMlException">The run does not exist, or the cluster did not respond.</exception>
     public Task<IReadOnlyList<MetricPoint>> MetricsAsync(
         TrainingRunId run,
         string? series = null,
@@ -152,10 +166,10 @@ public sealed partial class RunsClient : IRunsClient
 
     /// <summary>Saves a run's curves, histograms and graph as a TensorBoard event file. Until the run ends, the file has only the curves.</summary>
     /// <param name="run">The run.</param>
-    /// <param name="path">The file. TensorBoard reads it only if its name contains <c>tfevents</c>.</param>
+    /// <param name="path">The path of the file to write. TensorBoard reads the file only if its name contains <c>tfevents</c>.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
+    /// <exception cref="OrleansMlException">The run does not exist, or the cluster did not respond.</exception>
     public Task<long> DownloadTensorBoardAsync(
         TrainingRunId run,
         string path,
@@ -163,8 +177,8 @@ public sealed partial class RunsClient : IRunsClient
     ) => Path(run).Add("tensorboard").DownloadAsync(path, cancellationToken);
 
     /// <summary>
-    /// Streams a run's events, from its current to its final state. Broken connections are reopened, at another endpoint if there is one;
-    /// missed metric points arrive with the next event.
+    /// Streams a run's events, starting with its current state, until the run ends. A broken connection is reopened, at another endpoint if
+    /// one is available. Metric points that were missed during a disconnection arrive with the next event.
     /// </summary>
     /// <exception cref="OrleansMlException">The run does not exist, or the connection failed <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without delivering an event.</exception>
     public async IAsyncEnumerable<TrainingEvent> WatchAsync(
@@ -201,8 +215,8 @@ public sealed partial class RunsClient : IRunsClient
     }
 
     /// <summary>Watches a run until it has ended.</summary>
-    /// <returns>Its final state.</returns>
-    /// <exception cref="OrleansMlException">As <see cref="WatchAsync"/>.</exception>
+    /// <returns>The run's final state.</returns>
+    /// <exception cref="OrleansMlException">The method throws the same errors as <see cref="WatchAsync"/>.</exception>
     public async Task<TrainingRunSnapshot> WaitAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
@@ -214,23 +228,23 @@ public sealed partial class RunsClient : IRunsClient
         return last!;
     }
 
-    /// <summary>Requests cancellation of a run. Has no effect on a finished run.</summary>
-    /// <exception cref="OrleansMlException">No such run, or no response.</exception>
+    /// <summary>Requests cancellation of a run. Cancelling a finished run has no effect.</summary>
+    /// <exception cref="OrleansMlException">The run does not exist, or the cluster did not respond.</exception>
     public Task<TrainingRunSnapshot> CancelAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => PostAsync(run, "cancel", cancellationToken);
 
-    /// <summary>Queues a failed or cancelled run again, from its last checkpoint.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> when the run is neither failed nor cancelled; no such run, or no response.</exception>
+    /// <summary>Queues a failed or cancelled run again, so that it resumes from its last checkpoint.</summary>
+    /// <exception cref="OrleansMlException">The run has neither failed nor been cancelled (<c>conflict</c>), the run does not exist, or the cluster did not respond.</exception>
     public Task<TrainingRunSnapshot> ResumeAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default
     ) => PostAsync(run, "resume", cancellationToken);
 
     /// <summary>Compares runs that were scored on the same rows.</summary>
-    /// <param name="runs">2 to 50 runs.</param>
-    /// <param name="split"><c>test</c>, <c>validation</c> or <c>train</c>.</param>
+    /// <param name="runs">The IDs of the runs to compare, 2 to 50.</param>
+    /// <param name="split">The split on which to compare the runs: <c>test</c>, <c>validation</c> or <c>train</c>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The runs were not all scored on the same split of the same dataset version (<c>not_comparable</c>), a run does not exist, or the cluster did not respond.</exception>
     public Task<RunComparison> CompareAsync(

@@ -9,8 +9,8 @@ namespace OrleansMl.Client.Trust;
 public static class ClusterTokenClientBuilderExtensions
 {
     /// <summary>
-    /// Authenticates this client's grain calls with a token that has all permissions of the API key given to <c>AddOrleansMlClient</c>, and
-    /// renews it before it expires.
+    /// Authenticates this client's grain calls with a token that has all permissions of the API key given to <c>AddOrleansMlClient</c>. The
+    /// token is renewed before it expires.
     /// </summary>
     public static IClientBuilder UseOrleansMlToken(this IClientBuilder builder)
     {
@@ -32,10 +32,13 @@ public static class ClusterTokenClientBuilderExtensions
         return builder;
     }
 
-    /// <summary>Authenticates this client's grain calls with a token from the gateway, renewed before it expires.</summary>
+    /// <summary>Authenticates this client's grain calls with a token from the gateway. The token is renewed before it expires.</summary>
     /// <param name="builder">The client.</param>
-    /// <param name="gateway">The client that requests tokens, using an API key or an issuer's token. It must live as long as the Orleans client.</param>
-    /// <param name="request">The token's permissions. Default: all permissions of the key.</param>
+    /// <param name="gateway">
+    /// The client that requests tokens, using an API key or a token from an identity provider. Do not dispose the gateway client while the
+    /// Orleans client is in use.
+    /// </param>
+    /// <param name="request">The token's permissions. By default, the token has all permissions of the API key.</param>
     /// <example>
     /// <code>
     /// using var gateway = new OrleansMlClient(new OrleansMlClientOptions { Endpoints = [new Uri("https://oml.example")], ApiKey = key });
@@ -54,9 +57,9 @@ public static class ClusterTokenClientBuilderExtensions
         );
     }
 
-    /// <summary>Authenticates this client's grain calls with a token from <paramref name="issue"/>, renewed before it expires.</summary>
+    /// <summary>Authenticates this client's grain calls with a token from <paramref name="issue"/>. The token is renewed before it expires.</summary>
     /// <param name="builder">The client.</param>
-    /// <param name="issue">Requests a token. Use an <c>async</c> lambda, so that the compiler can convert the token response to the expected type.</param>
+    /// <param name="issue">A function that requests a token. Use an <c>async</c> lambda, so that the compiler can convert the token response to the expected type.</param>
     public static IClientBuilder UseOrleansMlToken(
         this IClientBuilder builder,
         Func<CancellationToken, Task<ClusterTokenAnswer>> issue

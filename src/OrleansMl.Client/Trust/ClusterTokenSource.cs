@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Client.Trust;
 
 /// <summary>
-/// Caches a cluster token and renews it in the background when a third of its lifetime remains. Calls wait only if there is no valid
-/// token. Thread-safe.
+/// Caches a cluster token and renews it in the background when a third of its lifetime remains. A caller waits for a token only if no valid
+/// token is cached. Instances are thread-safe.
 /// </summary>
 public sealed class ClusterTokenSource : IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class ClusterTokenSource : IDisposable
     private Task<string>? _asking;
     private long _endedAt;
 
-    /// <summary>Creates a source from a function that requests a token, such as <c>client.Tokens.IssueAsync</c>.</summary>
+    /// <summary>Creates a token source from a function that requests a token, such as <c>client.Tokens.IssueAsync</c>.</summary>
     public ClusterTokenSource(
         Func<CancellationToken, Task<ClusterTokenAnswer>> issue,
         TimeProvider? time = null
@@ -36,7 +36,7 @@ public sealed class ClusterTokenSource : IDisposable
     }
 
     /// <summary>Gets a currently valid token.</summary>
-    /// <param name="cancellationToken">Cancels this call's wait; other callers may be waiting for the same request.</param>
+    /// <param name="cancellationToken">Cancels this caller's wait. The token request itself continues, because other callers may be waiting for it.</param>
     /// <exception cref="OrleansMlException">There is no valid token, and a request for one failed within the last 2 s.</exception>
     public ValueTask<string> GetAsync(CancellationToken cancellationToken = default)
     {

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>The operations of <see cref="KeysClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="KeysClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IKeysClient
 {
     /// <inheritdoc cref="KeysClient.ListAsync"/>

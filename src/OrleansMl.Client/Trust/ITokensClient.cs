@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>The operations of <see cref="TokensClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="TokensClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface ITokensClient
 {
     /// <inheritdoc cref="TokensClient.IssueAsync"/>

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>API keys and the audit log, for administrators.</summary>
+/// <summary>Lets administrators manage API keys and read the audit log.</summary>
 public sealed class KeysClient : IKeysClient
 {
     private readonly GatewayTransport _transport;
@@ -11,16 +11,18 @@ public sealed class KeysClient : IKeysClient
     internal KeysClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>Lists all keys, oldest first, including revoked and expired ones.</summary>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The caller is not an administrator (<c>forbidden</c>), or the cluster did not respond.</exception>
     public Task<IReadOnlyList<ApiKeySnapshot>> ListAsync(
         CancellationToken cancellationToken = default
     ) => Path().GetAsync<IReadOnlyList<ApiKeySnapshot>>(cancellationToken);
 
     /// <summary>
-    /// Creates a key. Its secret is returned only in this response. If an earlier attempt succeeded but its response was lost, no secret
-    /// is returned; rotate the key in that case.
+    /// Creates an API key. The key's secret is returned only once, when the key is created. If the first response is lost, the retry
+    /// returns the key without its secret, and you must rotate the key to get a new secret.
     /// </summary>
-    /// <exception cref="OrleansMlException"><c>invalid_input</c>; <c>conflict</c> when the name is taken. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The request is invalid (<c>invalid_input</c>), the key's name is already taken (<c>conflict</c>), or the cluster did not respond.
+    /// </exception>
     public Task<ApiKeyAnswer> CreateAsync(
         ApiKeyRequest request,
         CancellationToken cancellationToken = default
@@ -35,10 +37,10 @@ public sealed class KeysClient : IKeysClient
     }
 
     /// <summary>Replaces a key's secret.</summary>
-    /// <param name="id">The key's id.</param>
-    /// <param name="grace">How long the old secret remains valid; null: one day.</param>
+    /// <param name="id">The key's ID.</param>
+    /// <param name="grace">How long the old secret remains valid, or null for one day.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such key; <c>conflict</c> when it is revoked or expired. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The key does not exist, the key is revoked or expired (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ApiKeyAnswer> RotateAsync(
         string id,
         TimeSpan? grace = null,
@@ -57,19 +59,19 @@ public sealed class KeysClient : IKeysClient
                 cancellationToken
             );
 
-    /// <summary>Revokes a key; the response reports the silos on which the revocation is already in effect.</summary>
-    /// <exception cref="OrleansMlException">No such key, or no response.</exception>
+    /// <summary>Revokes an API key. The response reports the silos on which the revocation is already in effect.</summary>
+    /// <exception cref="OrleansMlException">The key does not exist, or the cluster did not respond.</exception>
     public Task<ApiKeyAnswer> RevokeAsync(
         string id,
         CancellationToken cancellationToken = default
     ) =>
         Path().Add(id).With("commandId", NewCommand()).DeleteAsync<ApiKeyAnswer>(cancellationToken);
 
-    /// <summary>Replaces a key's cluster-wide limits.</summary>
-    /// <param name="id">The key's id.</param>
-    /// <param name="limits">The limits; null: the cluster's default.</param>
+    /// <summary>Replaces an API key's rate limits and quotas, which apply across the whole cluster.</summary>
+    /// <param name="id">The key's ID.</param>
+    /// <param name="limits">The new limits, or null to use the cluster's default limits.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such key; <c>invalid_input</c> for a limit out of range. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The key does not exist, a limit is out of range (<c>invalid_input</c>), or the cluster did not respond.</exception>
     public Task<ApiKeyAnswer> SetLimitsAsync(
         string id,
         LimitPolicy? limits,
@@ -85,9 +87,9 @@ public sealed class KeysClient : IKeysClient
             );
 
     /// <summary>Gets a key's usage today and this month, its limits and its remaining quota.</summary>
-    /// <param name="id">The key's ID; null: the calling key.</param>
+    /// <param name="id">The key's ID, or null for the key that this client uses.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such key, or no response; also <c>not_found</c> if the calling key has no limits.</exception>
+    /// <exception cref="OrleansMlException">The key does not exist, the caller's own key has no limits (<c>not_found</c>), or the cluster did not respond.</exception>
     public Task<UsageAnswer> UsageAsync(
         string? id = null,
         CancellationToken cancellationToken = default
@@ -97,16 +99,16 @@ public sealed class KeysClient : IKeysClient
         ).GetAsync<UsageAnswer>(cancellationToken);
 
     /// <summary>Gets a page of the audit log, newest first.</summary>
-    /// <param name="actor">Exactly this actor; null: any.</param>
-    /// <param name="action">An action prefix; null: any.</param>
-    /// <param name="subject">A subject prefix; null: any.</param>
-    /// <param name="before">Records older than this id; null: the newest.</param>
-    /// <param name="limit">1 to 500.</param>
-    /// <param name="request">Exactly this request's id; null: any.</param>
-    /// <param name="from">Not before this time; null: any.</param>
-    /// <param name="to">Not after this time; null: any.</param>
+    /// <param name="actor">The exact name of the actor whose records are returned, or null for all actors.</param>
+    /// <param name="action">The prefix that each record's action must have, such as <c>model.alias</c>, or null for all actions.</param>
+    /// <param name="subject">The prefix that each record's affected resource must have, such as <c>model/</c>, or null for all resources.</param>
+    /// <param name="before">A record ID, to return only records older than that record, or null to start with the newest record.</param>
+    /// <param name="limit">The maximum number of records, 1 to 500.</param>
+    /// <param name="request">The ID of the request whose records are returned, or null for all requests.</param>
+    /// <param name="from">The earliest time of the records to return, or null for no lower bound.</param>
+    /// <param name="to">The latest time of the records to return, or null for no upper bound.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> if the caller is not an administrator. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The caller is not an administrator (<c>forbidden</c>), or the cluster did not respond.</exception>
     public Task<AuditPage> AuditAsync(
         string? actor = null,
         string? action = null,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>Projects, their quotas and the resources that they share.</summary>
+/// <summary>Manages projects, their quotas and the resources that they share.</summary>
 public sealed class ProjectsClient : IProjectsClient
 {
     private readonly GatewayTransport _transport;
@@ -11,20 +11,23 @@ public sealed class ProjectsClient : IProjectsClient
     internal ProjectsClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>Lists the projects that the caller may read, beginning with the default project.</summary>
-    /// <exception cref="OrleansMlException">No response.</exception>
+    /// <exception cref="OrleansMlException">The cluster did not respond.</exception>
     public Task<IReadOnlyList<ProjectSnapshot>> ListAsync(
         CancellationToken cancellationToken = default
     ) => Path().GetAsync<IReadOnlyList<ProjectSnapshot>>(cancellationToken);
 
-    /// <summary>Gets a project with its quotas, usage and shares.</summary>
-    /// <exception cref="OrleansMlException">No such project; <c>forbidden</c> without a role in it. Also thrown if the server does not respond.</exception>
+    /// <summary>Gets a project with its quotas, usage and shared resources.</summary>
+    /// <exception cref="OrleansMlException">The project does not exist, the caller has no role in the project (<c>forbidden</c>), or the cluster did not respond.</exception>
     public Task<ProjectDetails> GetAsync(
         string name,
         CancellationToken cancellationToken = default
     ) => Path().Add(name).GetAsync<ProjectDetails>(cancellationToken);
 
-    /// <summary>Creates a project. Requires a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the project or a resource with its prefix exists; <c>invalid_input</c>. Also thrown if the server does not respond.</exception>
+    /// <summary>Creates a project. The caller must be a cluster administrator.</summary>
+    /// <exception cref="OrleansMlException">
+    /// The project already exists, or an existing resource's name has the project's name as its prefix (<c>conflict</c>). The exception is
+    /// also thrown if the request is invalid (<c>invalid_input</c>) or the cluster does not respond.
+    /// </exception>
     public Task<ProjectChangeResult> CreateAsync(
         ProjectRequest request,
         CancellationToken cancellationToken = default
@@ -38,8 +41,8 @@ public sealed class ProjectsClient : IProjectsClient
             );
     }
 
-    /// <summary>Replaces all quotas of a project. Requires a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException">No such project; <c>invalid_input</c>. Also thrown if the server does not respond.</exception>
+    /// <summary>Replaces all quotas of a project. The caller must be a cluster administrator.</summary>
+    /// <exception cref="OrleansMlException">The project does not exist, a quota is invalid (<c>invalid_input</c>), or the cluster did not respond.</exception>
     public Task<ProjectChangeResult> SetQuotasAsync(
         string name,
         ProjectQuotas quotas,
@@ -50,8 +53,8 @@ public sealed class ProjectsClient : IProjectsClient
             .With("commandId", NewCommand())
             .PutAsync<ProjectChangeResult>(GatewayContent.Json(quotas), cancellationToken);
 
-    /// <summary>Deletes a project that has no resources and no keys. Requires a cluster administrator.</summary>
-    /// <exception cref="OrleansMlException">No such project; <c>conflict</c> if it is not empty. Also thrown if the server does not respond.</exception>
+    /// <summary>Deletes a project that has no resources and no keys. The caller must be a cluster administrator.</summary>
+    /// <exception cref="OrleansMlException">The project does not exist, the project is not empty (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ProjectChangeResult> DeleteAsync(
         string name,
         CancellationToken cancellationToken = default
@@ -61,8 +64,11 @@ public sealed class ProjectsClient : IProjectsClient
             .With("commandId", NewCommand())
             .DeleteAsync<ProjectChangeResult>(cancellationToken);
 
-    /// <summary>Lets another project read a resource. Requires the admin role in the resource's project.</summary>
-    /// <exception cref="OrleansMlException">No such resource or project; <c>invalid_input</c> for a kind that cannot be shared. Also thrown if the server does not respond.</exception>
+    /// <summary>Lets another project read a resource. The caller needs the admin role in the project that owns the resource.</summary>
+    /// <exception cref="OrleansMlException">
+    /// The resource or project does not exist, this kind of resource cannot be shared (<c>invalid_input</c>), or the cluster did not
+    /// respond.
+    /// </exception>
     public Task<ProjectChangeResult> ShareAsync(
         ProjectShare share,
         CancellationToken cancellationToken = default
@@ -70,8 +76,8 @@ public sealed class ProjectsClient : IProjectsClient
         Path(share)
             .PutAsync<ProjectChangeResult>(() => new ByteArrayContent([]), cancellationToken);
 
-    /// <summary>Revokes a share. Requires the admin role in the resource's project.</summary>
-    /// <exception cref="OrleansMlException">No such share, or no response.</exception>
+    /// <summary>Stops sharing a resource with another project. The caller needs the admin role in the project that owns the resource.</summary>
+    /// <exception cref="OrleansMlException">The resource is not shared with that project, or the cluster did not respond.</exception>
     public Task<ProjectChangeResult> UnshareAsync(
         ProjectShare share,
         CancellationToken cancellationToken = default

@@ -2,17 +2,17 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Client.Trust;
 
-/// <summary>Tokens with which an Orleans client calls grains.</summary>
+/// <summary>Issues access tokens, which authenticate an Orleans client's grain calls.</summary>
 public sealed class TokensClient : ITokensClient
 {
     private readonly GatewayTransport _transport;
 
     internal TokensClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Issues a token with at most the permissions of this client's key or token.</summary>
-    /// <param name="request">The token's permissions. Default: all permissions of this client.</param>
+    /// <summary>Issues an access token. The new token cannot have more permissions than the API key or token that this client uses.</summary>
+    /// <param name="request">The token's permissions. By default, the token has all permissions of this client.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException"><c>forbidden</c> if the request exceeds this client's permissions. Also thrown if the server does not respond.</exception>
+    /// <exception cref="OrleansMlException">The request asks for permissions that this client lacks (<c>forbidden</c>), or the cluster did not respond.</exception>
     public Task<ClusterTokenAnswer> IssueAsync(
         ClusterTokenRequest? request = null,
         CancellationToken cancellationToken = default
@@ -24,8 +24,11 @@ public sealed class TokensClient : ITokensClient
                 cancellationToken
             );
 
-    /// <summary>Rotates the token signing key; existing tokens remain valid until they expire. For administrators.</summary>
-    /// <exception cref="OrleansMlException"><c>conflict</c> if the key was just rotated, possibly by an earlier attempt. Also thrown if the server does not respond.</exception>
+    /// <summary>Rotates the key that signs tokens. Existing tokens remain valid until they expire. The caller must be an administrator.</summary>
+    /// <exception cref="OrleansMlException">
+    /// The signing key was rotated moments ago, possibly by an earlier attempt of the same call (<c>conflict</c>), or the cluster did not
+    /// respond.
+    /// </exception>
     public Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default) =>
         _transport
             .At("api/v1/cluster-tokens")

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Work;
 
-/// <summary>The operations of <see cref="WorkClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="WorkClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IWorkClient
 {
     /// <inheritdoc cref="WorkClient.SubmitAsync"/>

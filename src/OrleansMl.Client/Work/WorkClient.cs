@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Client.Work;
 
-/// <summary>Manages background tasks of any kind registered on the silos, such as dataset imports and custom kinds.</summary>
+/// <summary>Manages background tasks, such as dataset imports and custom tasks registered on the silos.</summary>
 public sealed class WorkClient : IWorkClient
 {
     private const string Root = "api/v1/work";
@@ -10,17 +10,27 @@ public sealed class WorkClient : IWorkClient
 
     internal WorkClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Submits a task; it is durable when this returns.</summary>
-    /// <param name="kind">The task kind, which must be registered on the silos and allow submission by clients.</param>
+    /// <summary>Submits a task. The task is stored durably before the method returns.</summary>
+    /// <param name="kind">The kind of task. The kind must be registered on the silos and must allow clients to submit tasks.</param>
     /// <param name="document">The task's parameters as YAML or JSON, with the keys that its kind defines.</param>
-    /// <param name="workId">The task's ID: the same ID with the same request returns the same task. Default: a new ID, reused for all attempts.</param>
-    /// <param name="priority">The priority, -100 to 100; higher values run sooner.</param>
-    /// <param name="keepFor">How long the task is kept after it ends, a minute to 3,650 days. Default: set by its kind.</param>
-    /// <param name="accelerator"><c>auto</c>, <c>cpu</c> or <c>cuda</c> runs the task in a training slot of that type. By default, the task's kind determines which slots it uses.</param>
-    /// <param name="slots">The number of slots that the task occupies, 1 to 256.</param>
+    /// <param name="workId">
+    /// The task's ID. Submitting the same ID and request again returns the existing task. By default, the client generates an ID and reuses
+    /// it when it retries the request.
+    /// </param>
+    /// <param name="priority">The scheduling priority, from -100 to 100. Work with a higher priority runs sooner.</param>
+    /// <param name="keepFor">How long the task is kept after it ends, from one minute to 3,650 days. The default retention depends on the kind of task.</param>
+    /// <param name="accelerator">
+    /// The type of training slot (a CPU or GPU device) in which the task runs: <c>auto</c>, <c>cpu</c> or <c>cuda</c>. By default, the kind
+    /// of task determines where the task runs.
+    /// </param>
+    /// <param name="slots">The number of compute slots (CPU or GPU devices) that the task occupies, 1 to 256.</param>
     /// <param name="again">Whether to run the task even if an identical one has already run.</param>
-    /// <param name="cancellationToken">Cancels the wait; the task may have been accepted.</param>
-    /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with error locations), clients may not submit this kind of task (<c>invalid_input</c>), the ID belongs to a different request (<c>conflict</c>), or the cluster did not respond.</exception>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the task may already have been accepted.</param>
+    /// <exception cref="OrleansMlException">
+    /// The document is invalid (<c>invalid_config</c>, with error locations), or clients may not submit this kind of task
+    /// (<c>invalid_input</c>). The exception is also thrown if the task ID belongs to a different request (<c>conflict</c>) or the cluster
+    /// does not respond.
+    /// </exception>
     public Task<WorkSnapshot> SubmitAsync(
         string kind,
         string document,
@@ -45,7 +55,7 @@ public sealed class WorkClient : IWorkClient
     }
 
     /// <summary>Lists tasks, newest first.</summary>
-    /// <param name="phases">The phases to include; empty or null: all.</param>
+    /// <param name="phases">The phases (task states) to include, or an empty list or null to include tasks in every phase.</param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -60,14 +70,14 @@ public sealed class WorkClient : IWorkClient
             .ListAsync<WorkSummary>(limit, cancellationToken);
 
     /// <summary>Gets a task.</summary>
-    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
+    /// <exception cref="OrleansMlException">The task does not exist, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> GetAsync(
         string work,
         CancellationToken cancellationToken = default
     ) => Path(work).GetAsync<WorkSnapshot>(cancellationToken);
 
-    /// <summary>Streams a task's states, from the current to the final one.</summary>
-    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
+    /// <summary>Streams a task's current state and each later state, until the task ends.</summary>
+    /// <exception cref="OrleansMlException">The task does not exist, or the cluster did not respond.</exception>
     public IAsyncEnumerable<WorkSnapshot> WatchAsync(
         string work,
         CancellationToken cancellationToken = default
@@ -79,15 +89,15 @@ public sealed class WorkClient : IWorkClient
                 cancellationToken
             );
 
-    /// <summary>Requests cancellation of a task. Has no effect on a finished task.</summary>
-    /// <exception cref="OrleansMlException">No such task, or no response.</exception>
+    /// <summary>Requests cancellation of a task. Cancelling a finished task has no effect.</summary>
+    /// <exception cref="OrleansMlException">The task does not exist, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> CancelAsync(
         string work,
         CancellationToken cancellationToken = default
     ) => Path(work).Add("cancel").PostAsync<WorkSnapshot>(cancellationToken);
 
     /// <summary>Requeues a failed or cancelled task, which resumes from its checkpoint.</summary>
-    /// <exception cref="OrleansMlException">No such task, <c>conflict</c> if it is neither failed nor cancelled, or no response.</exception>
+    /// <exception cref="OrleansMlException">The task does not exist, the task has neither failed nor been cancelled (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<WorkSnapshot> ResumeAsync(
         string work,
         CancellationToken cancellationToken = default
@@ -99,7 +109,7 @@ public sealed class WorkClient : IWorkClient
     /// <param name="path">The target path.</param>
     /// <param name="cancellationToken">Cancels the download.</param>
     /// <returns>The file's size in bytes.</returns>
-    /// <exception cref="OrleansMlException">No such task or file, or no response.</exception>
+    /// <exception cref="OrleansMlException">The task or file does not exist, or the cluster did not respond.</exception>
     public Task<long> DownloadAsync(
         string work,
         string file,

@@ -44,9 +44,9 @@ internal static class Activations
 
     /// <summary>Multiplies gradients by the activation's derivative.</summary>
     /// <param name="activation">The layer's activation.</param>
-    /// <param name="sums">The pre-activation values if <see cref="NeedsSum"/>; otherwise empty.</param>
+    /// <param name="sums">The pre-activation values if <see cref="NeedsSum"/> is true, or an empty span otherwise.</param>
     /// <param name="outcomes">The activation's outputs.</param>
-    /// <param name="gradients">On entry, with respect to the outputs; on return, with respect to the pre-activation values.</param>
+    /// <param name="gradients">The gradients with respect to the outputs, which the method replaces with the gradients with respect to the pre-activation values.</param>
     public static void MultiplySlope(
         DenseActivation activation,
         ReadOnlySpan<float> sums,

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>The activations and gradients of a mini-batch. Reused between steps.</summary>
+/// <summary>The activations and gradients of a mini-batch. The buffers are reused between training steps.</summary>
 internal sealed class DenseBatch
 {
     private readonly DenseNetwork _network;

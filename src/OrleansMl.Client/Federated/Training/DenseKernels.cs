@@ -18,10 +18,10 @@ internal static class DenseKernels
     private const int Width = 256;
 
     /// <summary>Computes the dot product of every row of one matrix with every row of another: into[e, o] = Σᵢ left[e, i] · right[o, i].</summary>
-    /// <param name="left">[lefts, <paramref name="length"/>].</param>
-    /// <param name="right">[rights, <paramref name="length"/>].</param>
+    /// <param name="left">The left matrix, with the shape [lefts, <paramref name="length"/>].</param>
+    /// <param name="right">The right matrix, with the shape [rights, <paramref name="length"/>].</param>
     /// <param name="length">The number of columns in each matrix.</param>
-    /// <param name="into">[lefts, rights], overwritten.</param>
+    /// <param name="into">The matrix to overwrite with the result, with the shape [lefts, rights].</param>
     public static void Multiply(
         ReadOnlySpan<float> left,
         ReadOnlySpan<float> right,
@@ -59,12 +59,12 @@ internal static class DenseKernels
     }
 
     /// <summary>Adds a weighted sum of the input rows to each output row: into[r, i] += Σₖ factor(r, k) · rows[k, i].</summary>
-    /// <param name="factors">factor(r, k) is stored at index r · <paramref name="rowStep"/> + k · <paramref name="depthStep"/>.</param>
+    /// <param name="factors">The factors, of which factor(r, k) is stored at index r · <paramref name="rowStep"/> + k · <paramref name="depthStep"/>.</param>
     /// <param name="rowStep">The stride of r in <paramref name="factors"/>.</param>
     /// <param name="depthStep">The stride of k in <paramref name="factors"/>.</param>
-    /// <param name="rows">[depth, <paramref name="length"/>].</param>
+    /// <param name="rows">The input rows, with the shape [depth, <paramref name="length"/>].</param>
     /// <param name="length">The number of columns in each matrix.</param>
-    /// <param name="into">[rows, <paramref name="length"/>].</param>
+    /// <param name="into">The output rows, with the shape [rows, <paramref name="length"/>].</param>
     public static void Accumulate(
         ReadOnlySpan<float> factors,
         int rowStep,
@@ -213,7 +213,10 @@ internal static class DenseKernels
         b3.StoreUnsafe(ref second, 3 * size);
     }
 
-    /// <summary>Computes the part of an output row that the tiles do not cover: its last columns, or the whole row if it is the last of an odd number.</summary>
+    /// <summary>
+    /// Computes the part of an output row that the tiles do not cover. The tiles leave out each row's last columns, and the whole last row
+    /// if the number of rows is odd.
+    /// </summary>
     private static void AccumulateRow(
         ref float factors,
         int depthStep,

@@ -4,7 +4,7 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>Stochastic gradient descent over dense layers, without a native library. Changes the task's weights in place.</summary>
+/// <summary>Trains dense layers by stochastic gradient descent, without a native library. Training changes the task's weights in place.</summary>
 internal sealed class DenseTrainer
 {
     private readonly LocalTask _task;

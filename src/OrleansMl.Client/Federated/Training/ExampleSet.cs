@@ -1,6 +1,6 @@
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>A device's own examples, in memory; they never leave it.</summary>
+/// <summary>A device's own training examples, which are held in memory and never leave the device.</summary>
 public sealed class ExampleSet
 {
     private readonly ReadOnlyMemory<float> _inputs;
@@ -8,19 +8,22 @@ public sealed class ExampleSet
     private readonly ReadOnlyMemory<float> _targets;
 
     /// <summary>Creates a set of classification examples.</summary>
-    /// <param name="inputs">Raw values [examples, <paramref name="width"/>], in the form of the model's input, such as pixels from 0 to 255.</param>
+    /// <param name="inputs">
+    /// The input values, with the shape [examples, <paramref name="width"/>]. Pass raw values as the model's input expects them, such as
+    /// pixels from 0 to 255.
+    /// </param>
     /// <param name="width">The number of input values per example.</param>
     /// <param name="classes">The zero-based class index of each example.</param>
-    /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
+    /// <exception cref="ArgumentException">The lengths of the arrays do not match each other or the given dimensions.</exception>
     public ExampleSet(ReadOnlyMemory<float> inputs, int width, ReadOnlyMemory<int> classes)
         : this(inputs, width, classes.Length) => _classes = classes;
 
     /// <summary>Creates a set of regression examples.</summary>
-    /// <param name="inputs">Raw values [examples, <paramref name="width"/>].</param>
+    /// <param name="inputs">The raw input values, with the shape [examples, <paramref name="width"/>].</param>
     /// <param name="width">The number of input values per example.</param>
-    /// <param name="targets">Target values [examples, <paramref name="outputs"/>].</param>
+    /// <param name="targets">The target values, with the shape [examples, <paramref name="outputs"/>].</param>
     /// <param name="outputs">The number of model outputs.</param>
-    /// <exception cref="ArgumentException">The lengths are inconsistent.</exception>
+    /// <exception cref="ArgumentException">The lengths of the arrays do not match each other or the given dimensions.</exception>
     public ExampleSet(
         ReadOnlyMemory<float> inputs,
         int width,
@@ -53,16 +56,16 @@ public sealed class ExampleSet
     /// <summary>The number of input values per example.</summary>
     public int Width { get; }
 
-    /// <summary>The number of target values per example; 0 for classification.</summary>
+    /// <summary>The number of target values per example, or 0 for a classification set.</summary>
     public int Outputs { get; }
 
-    /// <summary>An example's raw values.</summary>
+    /// <summary>Returns an example's raw input values.</summary>
     public ReadOnlySpan<float> InputsOf(int example) => _inputs.Span.Slice(example * Width, Width);
 
-    /// <summary>An example's class.</summary>
+    /// <summary>Returns an example's class index.</summary>
     public int ClassOf(int example) => _classes.Span[example];
 
-    /// <summary>An example's target values.</summary>
+    /// <summary>Returns an example's target values.</summary>
     public ReadOnlySpan<float> TargetsOf(int example) =>
         _targets.Span.Slice(example * Outputs, Outputs);
 }

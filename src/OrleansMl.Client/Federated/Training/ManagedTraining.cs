@@ -1,19 +1,19 @@
 namespace OrleansMl.Client.Federated.Training;
 
-/// <summary>Trains a plan's model in managed code, without a framework or native library. Supports dense layers only.</summary>
+/// <summary>Trains a federated job's model in pure .NET code, without an ML framework or native library. Only dense layers are supported.</summary>
 /// <param name="examples">The device's examples.</param>
 public sealed class ManagedTraining(ExampleSet examples)
 {
     // Examples that are scored together.
     private const int Scored = 64;
 
-    /// <summary>Trains on a thread pool thread. Usable as a <see cref="LocalTraining"/> delegate.</summary>
+    /// <summary>Trains on a thread pool thread. You can pass this method as a <see cref="LocalTraining"/> delegate.</summary>
     public Task<LocalUpdate> TrainAsync(LocalTask task, CancellationToken cancellationToken) =>
         Task.Run(() => Train(task, cancellationToken), cancellationToken);
 
     /// <summary>Trains on the calling thread.</summary>
     /// <exception cref="NotSupportedException">The model has layers that are not dense.</exception>
-    /// <exception cref="ArgumentException">The examples don't fit the model.</exception>
+    /// <exception cref="ArgumentException">The examples do not match the model's inputs or outputs.</exception>
     public LocalUpdate Train(LocalTask task, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(task);

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Client.Serving.Events;
 
-/// <summary>A consumer group or a subscription of a topic.</summary>
+/// <summary>A client for one consumer group or subscription of a topic. A subscription is a consumer group that sends each event to a model for a prediction.</summary>
 public sealed class ConsumerGroupClient : IConsumerGroupClient
 {
     private readonly GatewayTransport _transport;
@@ -40,32 +40,32 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     ) => PutSubscriptionAsync(GatewayContent.Json(spec), cancellationToken);
 
     /// <summary>Creates or updates the subscription from a YAML document.</summary>
-    /// <exception cref="OrleansMlException">The same errors as for <see cref="PutAsync(SubscriptionSpec, CancellationToken)"/>.</exception>
+    /// <exception cref="OrleansMlException">The method throws the same errors as <see cref="PutAsync(SubscriptionSpec, CancellationToken)"/>.</exception>
     public Task<ConsumerGroupSnapshot> PutAsync(
         string yaml,
         CancellationToken cancellationToken = default
     ) => PutSubscriptionAsync(GatewayContent.Yaml(yaml), cancellationToken);
 
-    /// <summary>Gets the group's current state.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
+    /// <summary>Gets the consumer group's current state.</summary>
+    /// <exception cref="OrleansMlException">The consumer group does not exist, or the cluster did not respond.</exception>
     public Task<ConsumerGroupSnapshot> GetAsync(CancellationToken cancellationToken = default) =>
         Path().GetAsync<ConsumerGroupSnapshot>(cancellationToken);
 
-    /// <summary>Lists the topic's groups, by name.</summary>
+    /// <summary>Lists all consumer groups of the topic, sorted by name.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<IReadOnlyList<ConsumerGroupSnapshot>> SiblingsAsync(
         CancellationToken cancellationToken = default
     ) => (await Path("groups").GetAsync<ConsumerGroupList>(cancellationToken)).Groups;
 
-    /// <summary>Deletes the group and its dead letters.</summary>
-    /// <exception cref="OrleansMlException">No response.</exception>
+    /// <summary>Deletes the consumer group and its dead letters (events whose processing failed).</summary>
+    /// <exception cref="OrleansMlException">The cluster did not respond.</exception>
     public async Task DeleteAsync(CancellationToken cancellationToken = default)
     {
         await Path().DeleteAsync(cancellationToken);
     }
 
-    /// <summary>Pauses delivery until the group is resumed.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
+    /// <summary>Pauses the delivery of events until the consumer group is resumed.</summary>
+    /// <exception cref="OrleansMlException">The consumer group does not exist, or the cluster did not respond.</exception>
     public Task<ConsumerGroupSnapshot> PauseAsync(
         string reason = "",
         CancellationToken cancellationToken = default
@@ -76,16 +76,19 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
             cancellationToken
         );
 
-    /// <summary>Resumes delivery from the current position.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
+    /// <summary>Resumes the delivery of events from the consumer group's current position.</summary>
+    /// <exception cref="OrleansMlException">The consumer group does not exist, or the cluster did not respond.</exception>
     public Task<ConsumerGroupSnapshot> ResumeAsync(CancellationToken cancellationToken = default) =>
         Path().Add("resume").PostAsync<ConsumerGroupSnapshot>(cancellationToken);
 
-    /// <summary>Sets where in the topic the group continues reading.</summary>
-    /// <param name="position"><c>earliest</c>, <c>latest</c>, a time (ISO 8601) or positions.</param>
+    /// <summary>Sets the position in the topic at which the consumer group continues reading.</summary>
+    /// <param name="position">The new position: <c>earliest</c>, <c>latest</c>, a time (ISO 8601), or a comma-separated list with the next position in each partition.</param>
     /// <param name="recompute">Whether a subscription scores the replayed events again and publishes the predictions as new events.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such group, an invalid position, or no response (the operation may have been applied, and is not retried automatically).</exception>
+    /// <exception cref="OrleansMlException">
+    /// The consumer group does not exist, the position is invalid, or the cluster did not respond. The client does not retry a call that
+    /// got no response, because the cluster may have applied the call.
+    /// </exception>
     public Task<ConsumerGroupSnapshot> SeekAsync(
         string position,
         bool recompute = false,
@@ -97,8 +100,8 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
             cancellationToken
         );
 
-    /// <summary>Lists dead letters, oldest first.</summary>
-    /// <exception cref="OrleansMlException">No response.</exception>
+    /// <summary>Lists the dead letters (events whose processing failed), oldest first.</summary>
+    /// <exception cref="OrleansMlException">The cluster did not respond.</exception>
     public async Task<IReadOnlyList<DeadLetter>> DeadAsync(
         int offset = 0,
         int limit = 100,
@@ -112,24 +115,30 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
                 .GetAsync<DeadLetterPage>(cancellationToken)
         ).Letters;
 
-    /// <summary>Retries the given dead letters, or all of them if none is given.</summary>
+    /// <summary>Retries the given dead letters, or all dead letters if no ID is given.</summary>
     /// <returns>The number of dead letters affected.</returns>
-    /// <exception cref="OrleansMlException">An ID is invalid, or no response (the operation may have been applied, and is not retried automatically).</exception>
+    /// <exception cref="OrleansMlException">
+    /// A dead letter's ID is invalid, or the cluster did not respond. The client does not retry a call that got no response, because the
+    /// cluster may have applied the call.
+    /// </exception>
     public Task<long> RetryDeadAsync(
         IReadOnlyList<string>? ids = null,
         CancellationToken cancellationToken = default
     ) => OnDeadAsync("retry", ids, cancellationToken);
 
-    /// <summary>Removes the given dead letters, or all of them if none is given.</summary>
+    /// <summary>Removes the given dead letters, or all dead letters if no ID is given.</summary>
     /// <returns>The number of dead letters removed.</returns>
-    /// <exception cref="OrleansMlException">An ID is invalid, or no response (the operation may have been applied, and is not retried automatically).</exception>
+    /// <exception cref="OrleansMlException">
+    /// A dead letter's ID is invalid, or the cluster did not respond. The client does not retry a call that got no response, because the
+    /// cluster may have applied the call.
+    /// </exception>
     public Task<long> DiscardDeadAsync(
         IReadOnlyList<string>? ids = null,
         CancellationToken cancellationToken = default
     ) => OnDeadAsync("discard", ids, cancellationToken);
 
-    /// <summary>Fetches events from the consumer's partitions. Events are redelivered until they are acknowledged.</summary>
-    /// <exception cref="OrleansMlException">No such group, or no response.</exception>
+    /// <summary>Fetches events from the partitions assigned to the consumer. Events are redelivered until they are acknowledged.</summary>
+    /// <exception cref="OrleansMlException">The consumer group does not exist, or the cluster did not respond.</exception>
     public Task<FetchAnswer> FetchAsync(
         FetchRequest request,
         CancellationToken cancellationToken = default
@@ -143,7 +152,10 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     ) => PostAsync<ConsumerGroupSnapshot>("ack", request, cancellationToken);
 
     /// <summary>Reports that processing an event failed.</summary>
-    /// <exception cref="OrleansMlException">Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond. A call without a response may have been applied, and is not retried automatically.</exception>
+    /// <exception cref="OrleansMlException">
+    /// Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond. The client does not retry a call that got no
+    /// response, because the cluster may have applied the call.
+    /// </exception>
     public Task<NackAnswer> NackAsync(
         NackRequest request,
         CancellationToken cancellationToken = default

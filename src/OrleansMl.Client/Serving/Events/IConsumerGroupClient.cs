@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Client.Serving.Events;
 
-/// <summary>The operations of <see cref="ConsumerGroupClient"/>, for dependency injection and mocking. Later releases may add members.</summary>
+/// <summary>The interface of <see cref="ConsumerGroupClient"/>, for dependency injection and mocking. Later releases may add members to this interface.</summary>
 public interface IConsumerGroupClient
 {
     /// <inheritdoc cref="ConsumerGroupClient.PutAsync(ConsumerGroupSpec, CancellationToken)"/>

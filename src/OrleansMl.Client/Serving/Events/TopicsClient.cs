@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Events;
 
 namespace OrleansMl.Client.Serving.Events;
 
-/// <summary>Creates topics, and publishes, reads and follows their events.</summary>
+/// <summary>Creates topics, and publishes, reads and streams their events.</summary>
 public sealed class TopicsClient : ITopicsClient
 {
     private readonly GatewayTransport _transport;
@@ -18,14 +18,14 @@ public sealed class TopicsClient : ITopicsClient
     public ConsumerGroupClient Subscription(string topic, string name) =>
         new(_transport, topic, name, isSubscription: true);
 
-    /// <summary>Lists all topics, by name.</summary>
+    /// <summary>Lists all topics, sorted by name.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
     public async Task<IReadOnlyList<TopicSnapshot>> ListAsync(
         CancellationToken cancellationToken = default
     ) => (await _transport.At("api/v1/topics").GetAsync<TopicList>(cancellationToken)).Topics;
 
     /// <summary>Gets a topic.</summary>
-    /// <exception cref="OrleansMlException">No such topic, or no response.</exception>
+    /// <exception cref="OrleansMlException">The topic does not exist, or the cluster did not respond.</exception>
     public Task<TopicSnapshot> GetAsync(
         string topic,
         CancellationToken cancellationToken = default
@@ -52,14 +52,17 @@ public sealed class TopicsClient : ITopicsClient
     }
 
     /// <summary>
-    /// Publishes events atomically; they are durable when this returns. The client generates an ID for each event that has none. Retries reuse the ID,
-    /// so the event is stored only once.
+    /// Publishes events atomically. The events are stored durably before the method returns. The client generates an ID for each event that
+    /// has no ID. Retries reuse the event IDs, so each event is stored only once.
     /// </summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="events">1 to 1,000.</param>
-    /// <param name="cancellationToken">Cancels the wait; the events may have been appended.</param>
+    /// <param name="events">The events to publish, 1 to 1,000.</param>
+    /// <param name="cancellationToken">Cancels the wait for the response, but the events may already have been appended.</param>
     /// <returns>One receipt per event, in input order.</returns>
-    /// <exception cref="OrleansMlException">An event is invalid (<c>invalid_input</c>), the topic does not exist (<c>not_found</c>), its consumers are too far behind (<c>overloaded</c>), or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// An event is invalid (<c>invalid_input</c>), the topic does not exist (<c>not_found</c>), the topic's consumers are too far behind
+    /// (<c>overloaded</c>), or the cluster did not respond.
+    /// </exception>
     public async Task<IReadOnlyList<EventReceipt>> PublishAsync(
         string topic,
         IReadOnlyList<EventRequest> events,
@@ -89,11 +92,14 @@ public sealed class TopicsClient : ITopicsClient
 
     /// <summary>Reads events starting at a position.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="from"><c>earliest</c>, <c>latest</c>, a time (ISO 8601), or a page's <see cref="EventPage.Next"/>.</param>
-    /// <param name="limit">1 to 1,000.</param>
-    /// <param name="waitSeconds">Seconds to wait if no event is available, 0 to 60.</param>
+    /// <param name="from">
+    /// The position at which to start reading: <c>earliest</c>, <c>latest</c>, a time (ISO 8601), or the <see cref="EventPage.Next"/> value
+    /// of the previous page.
+    /// </param>
+    /// <param name="limit">The maximum number of events to return, 1 to 1,000.</param>
+    /// <param name="waitSeconds">The number of seconds to wait if no event is available, 0 to 60.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">No such topic, an invalid position, or no response.</exception>
+    /// <exception cref="OrleansMlException">The topic does not exist, the position is invalid, or the cluster did not respond.</exception>
     public Task<EventPage> ReadAsync(
         string topic,
         string from = "earliest",
@@ -109,7 +115,10 @@ public sealed class TopicsClient : ITopicsClient
             .GetAsync<EventPage>(cancellationToken);
 
     /// <summary>Streams a topic's events. Broken connections resume where they stopped, so each event is delivered once.</summary>
-    /// <exception cref="OrleansMlException">No such topic; or the stream broke <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without an event.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The topic does not exist, or the connection failed <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without delivering
+    /// an event.
+    /// </exception>
     public async IAsyncEnumerable<EventRecord> FollowAsync(
         string topic,
         string from = "latest",

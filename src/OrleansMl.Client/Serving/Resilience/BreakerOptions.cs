@@ -3,25 +3,29 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Client.Serving.Resilience;
 
 /// <summary>
-/// Circuit breaker options for unresponsive endpoints. Only requests without any response count as failures; error responses do not.
+/// Options for the circuit breaker, which temporarily avoids unresponsive endpoints. The circuit breaker counts a request as failed only if
+/// it gets no response at all, not if it gets an error response.
 /// </summary>
 public sealed class BreakerOptions
 {
-    /// <summary>The fraction of requests without a response that opens the circuit; above 0, at most 1. Default: 0.5.</summary>
+    /// <summary>
+    /// The fraction of an endpoint's requests that must get no response for the circuit to open. The fraction must be above 0 and at most
+    /// 1. By default, the circuit opens when half of the requests get no response.
+    /// </summary>
     public double FailureRatio { get; set; } = 0.5;
 
     /// <summary>
-    /// The minimum requests within <see cref="Window"/> before the circuit can open, 2 or more. Default: 4, which detects a dead silo in
-    /// a few attempts.
+    /// The minimum number of requests within <see cref="Window"/> before the circuit can open, 2 or more. The default minimum is 4
+    /// requests, so the circuit breaker detects a failed silo within a few attempts.
     /// </summary>
     public int MinRequests { get; set; } = 4;
 
-    /// <summary>The sampling window for requests, 0.5 s to an hour. Default: 10 s.</summary>
+    /// <summary>The time window over which the circuit breaker counts requests and failures, from 0.5 s to an hour. The default window is 10 s.</summary>
     public TimeSpan Window { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the circuit stays open before one request probes the endpoint, 0.5 s to an hour. Default: 2 s, less than a silo takes to
-    /// start.
+    /// How long the circuit stays open before one request probes the endpoint, 0.5 s to an hour. The default pause is 2 s, which is less
+    /// than the time that a silo takes to start.
     /// </summary>
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(2);
 

@@ -2,7 +2,7 @@ using Polly;
 
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>One endpoint's circuit: closed, or open until a time.</summary>
+/// <summary>The state of one endpoint's circuit breaker, which is either closed or open until a given time.</summary>
 internal sealed class EndpointHealth(Uri endpoint)
 {
     private long _openUntil;

@@ -7,8 +7,8 @@ using Polly.Timeout;
 namespace OrleansMl.Client.Serving.Resilience;
 
 /// <summary>
-/// Holds the circuits of all endpoints and selects endpoints round-robin, with open circuits and already tried endpoints last.
-/// Thread-safe.
+/// Holds the circuits of all endpoints and selects endpoints round-robin. Endpoints that were already tried or have an open circuit are
+/// selected last. Instances are thread-safe.
 /// </summary>
 internal sealed partial class EndpointHealths(
     OrleansMlClientOptions options,

@@ -1,6 +1,6 @@
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>A token bucket for hedges: each call adds a fraction of a token, and each hedge takes one. Thread-safe.</summary>
+/// <summary>A token bucket for hedges: each call adds a fraction of a token, and each hedge takes one. Instances are thread-safe.</summary>
 internal sealed class HedgingBudget(double share, int burst)
 {
     // In thousandths of a hedge, so that it can be counted without a lock.
@@ -8,7 +8,7 @@ internal sealed class HedgingBudget(double share, int burst)
     private readonly long _full = burst * 1000L;
     private long _left = burst * 1000L;
 
-    /// <summary>A call begins.</summary>
+    /// <summary>Records the start of a call, which adds a fraction of a token.</summary>
     public void Call()
     {
         var left = Volatile.Read(ref _left);
@@ -21,7 +21,7 @@ internal sealed class HedgingBudget(double share, int burst)
         }
     }
 
-    /// <summary>Takes a hedge; false when none is left.</summary>
+    /// <summary>Takes a token for one hedged request, or returns false if no token is left.</summary>
     public bool TryTake()
     {
         var left = Volatile.Read(ref _left);

@@ -3,34 +3,43 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Client.Serving.Resilience;
 
 /// <summary>
-/// Options for hedging, which sends a second request while the first is slow. The first successful response wins, and the other
-/// request is cancelled. Requests of a sequence are never hedged.
+/// Options for hedging, which sends a second copy of a request when the first copy is slow. The first successful response wins, and the
+/// other request is cancelled. Requests with a sequence ID are never hedged, because they change the model's state.
 /// </summary>
 public sealed class HedgingOptions
 {
     /// <summary>
-    /// The delay before a request is also sent to another endpoint. Default: none; the <see cref="Percentile"/> latency of recent calls
-    /// is used, and nothing is hedged until 20 calls have been measured.
+    /// The delay before a request is also sent to another endpoint. By default, the hedging delay is the latency of recent calls at the
+    /// percentile set in <see cref="Percentile"/>. With the default delay, no request is hedged until the latency of 20 calls has been
+    /// measured.
     /// </summary>
     public TimeSpan? Delay { get; set; }
 
     /// <summary>
-    /// The latency percentile after which a second request is sent, 0.5 to 0.999. Default: 0.95, so at most one call in twenty is hedged.
+    /// The latency percentile after which a second request is sent, 0.5 to 0.999. The default percentile is 0.95, so at most one call in
+    /// twenty is hedged.
     /// </summary>
     public double Percentile { get; set; } = 0.95;
 
-    /// <summary>The lower bound of the measured delay. Default: 1 ms, so that a very fast model's jitter does not cause extra load.</summary>
+    /// <summary>
+    /// The minimum hedging delay, which applies when the delay is derived from measured latency. The default minimum is 1 ms, so that small
+    /// latency variations of a very fast model do not trigger extra requests.
+    /// </summary>
     public TimeSpan MinDelay { get; set; } = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The maximum additional requests per call, 1 to 5. Default: 1; more add much load for little gain.</summary>
+    /// <summary>
+    /// The maximum number of additional requests per call, 1 to 5. The default is one additional request, because further hedged requests
+    /// add much load for little gain.
+    /// </summary>
     public int MaxHedges { get; set; } = 1;
 
     /// <summary>
-    /// The long-run ratio of hedges to calls; above 0, at most 1. Default: 0.1, so an overloaded cluster gets at most 10% more load.
+    /// The maximum ratio of hedged requests to calls over the long run. The ratio must be above 0 and at most 1. The default ratio is 0.1,
+    /// so hedging adds at most 10% to the load of an overloaded cluster.
     /// </summary>
     public double Budget { get; set; } = 0.1;
 
-    /// <summary>The maximum burst of hedges after an idle period, 1 to 1000. Default: 10.</summary>
+    /// <summary>The maximum number of hedged requests that can be sent in a burst after an idle period, 1 to 1000. The default burst size is 10.</summary>
     public int Burst { get; set; } = 10;
 
     internal void Validate()

@@ -31,7 +31,7 @@ internal sealed class InferenceCall(
 
     public string Model { get; } = model;
 
-    /// <summary>The request to run; null if the call only gets the model's signature.</summary>
+    /// <summary>The request to run, or null if the call only gets the model's signature.</summary>
     public InferenceRequest? Request { get; } = request;
 
     public InferenceCallOptions Options { get; } = options;
@@ -42,12 +42,12 @@ internal sealed class InferenceCall(
     /// <summary>The timeout for all attempts.</summary>
     public TimeSpan Timeout { get; } = timeout;
 
-    /// <summary>Requests of a sequence change the model's state: they are never hedged.</summary>
+    /// <summary>Whether the request has a sequence ID. Requests with a sequence ID are never hedged, because they change the model's state.</summary>
     public bool IsSequence { get; } = request?.Parameters.SequenceId is not null;
 
     /// <summary>
-    /// Whether the call is safe to retry even if it was already executed. Stateless requests always are; a sequence request is safe only if
-    /// the server can recognize the duplicate.
+    /// Whether the call is safe to retry even if it was already executed. Stateless requests are always safe to retry. A request with a
+    /// sequence ID is safe to retry only if the server can recognize the duplicate.
     /// </summary>
     public bool IsRepeatable { get; } =
         request?.Parameters.SequenceId is null || !string.IsNullOrEmpty(request.Id);

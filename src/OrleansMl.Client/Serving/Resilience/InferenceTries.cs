@@ -11,8 +11,9 @@ using Polly.Timeout;
 namespace OrleansMl.Client.Serving.Resilience;
 
 /// <summary>
-/// Runs a call's attempts through Polly pipelines, outermost first: a total timeout; retries with jittered exponential back-off, or
-/// immediately at an untried endpoint; hedging; and a circuit breaker and attempt timeout per endpoint. Thread-safe.
+/// Runs a call's attempts through Polly pipelines. Each call passes through a total timeout, retries, hedging, and the endpoint's circuit
+/// breaker and attempt timeout, in that order. A retry goes to an untried endpoint immediately, or waits with jittered exponential
+/// back-off. Instances are thread-safe.
 /// </summary>
 internal sealed partial class InferenceTries
 {

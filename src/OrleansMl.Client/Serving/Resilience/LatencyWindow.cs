@@ -1,9 +1,9 @@
 namespace OrleansMl.Client.Serving.Resilience;
 
-/// <summary>Tracks a percentile of recent call durations. Thread-safe.</summary>
+/// <summary>Tracks a percentile of recent call durations. Instances are thread-safe.</summary>
 internal sealed class LatencyWindow(double percentile)
 {
-    /// <summary>The minimum number of calls for a percentile.</summary>
+    /// <summary>The minimum number of calls needed to compute a percentile.</summary>
     public const int Least = 20;
 
     private const int Size = 256;
@@ -17,7 +17,7 @@ internal sealed class LatencyWindow(double percentile)
     private long _count;
     private long _percentile = -1;
 
-    /// <summary>The latency percentile; null: too few calls were measured.</summary>
+    /// <summary>The latency percentile, or null if too few calls were measured.</summary>
     public TimeSpan? Percentile =>
         Volatile.Read(ref _percentile) is >= 0 and var ticks ? new TimeSpan(ticks) : null;
 

@@ -5,13 +5,14 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving.Transports;
 
 /// <summary>
-/// Reads a response whose outputs follow the JSON as bytes, in order. Outputs with their elements in the JSON are also supported.
+/// Reads a response in which the output tensors follow the JSON as raw bytes, in order. Outputs with their elements in the JSON are also
+/// supported.
 /// </summary>
 internal static class BinaryResponse
 {
     /// <summary>Reads the response.</summary>
     /// <param name="json">The JSON.</param>
-    /// <param name="tensors">The bytes after the JSON; the response retains them.</param>
+    /// <param name="tensors">The bytes after the JSON, which the returned response continues to reference.</param>
     /// <param name="memory">The owner of the bytes.</param>
     /// <exception cref="FormatException">The response is malformed.</exception>
     public static InferenceResponse Read(

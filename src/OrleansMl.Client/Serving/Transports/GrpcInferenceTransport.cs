@@ -10,8 +10,8 @@ using OrleansMl.Gateway.Serving.Grpc.Protocol;
 namespace OrleansMl.Client.Serving.Transports;
 
 /// <summary>
-/// The Open Inference Protocol over gRPC, with raw tensors both ways. A call's remaining time is sent as the gRPC deadline and as the
-/// protocol's timeout.
+/// Sends Open Inference Protocol requests over gRPC, with tensors as raw bytes in requests and responses. A call's remaining time is sent
+/// as the gRPC deadline and as the protocol's timeout.
 /// </summary>
 internal sealed class GrpcInferenceTransport : IInferenceTransport
 {

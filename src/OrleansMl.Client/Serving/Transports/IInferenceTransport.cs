@@ -3,14 +3,14 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>A transport to a cluster: one request and one response, without retries.</summary>
+/// <summary>A transport that sends one request to a cluster and returns the response, without retries.</summary>
 internal interface IInferenceTransport : IDisposable
 {
-    /// <summary>Its name in telemetry.</summary>
+    /// <summary>The transport's name in telemetry.</summary>
     string Name { get; }
 
     /// <summary>Runs a model.</summary>
-    /// <exception cref="OrleansMlException">It failed; its <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
+    /// <exception cref="OrleansMlException">The call failed. The exception's <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
     Task<InferenceResponse> InferAsync(
         Uri endpoint,
         InferenceCall call,
@@ -18,7 +18,7 @@ internal interface IInferenceTransport : IDisposable
     );
 
     /// <summary>Describes a model.</summary>
-    /// <exception cref="OrleansMlException">It failed; its <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
+    /// <exception cref="OrleansMlException">The call failed. The exception's <see cref="OrleansMlException.Failure"/> reports how far the call progressed.</exception>
     Task<ModelDescription> DescribeAsync(
         Uri endpoint,
         InferenceCall call,

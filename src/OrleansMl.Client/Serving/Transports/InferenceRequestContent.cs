@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Transports;
 
-/// <summary>A request body: JSON in rented memory, followed in binary mode by the tensors' own memory, without copying.</summary>
+/// <summary>A request body whose JSON is held in pooled memory. In binary mode, the tensors follow the JSON and are sent from their own memory, without copying.</summary>
 internal sealed class InferenceRequestContent : HttpContent
 {
     /// <summary>The header that says where the JSON ends and the tensors begin.</summary>
@@ -45,7 +45,7 @@ internal sealed class InferenceRequestContent : HttpContent
         Headers.ContentType = _isBinary ? OctetStream : Json;
     }
 
-    /// <summary>The length of the JSON, where tensors follow it.</summary>
+    /// <summary>The length of the JSON if binary tensors follow it, or null otherwise.</summary>
     public int? HeadLength => _isBinary ? _head.Written.Length : null;
 
     protected override bool TryComputeLength(out long length)

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>An array of several dimensions, for example <c>float[,]</c>: row-major, as .NET has it.</summary>
+/// <summary>Converts a multidimensional array, such as <c>float[,]</c>, whose elements .NET stores in row-major order.</summary>
 internal sealed class GridValue<T, TArray> : TensorValue<TArray>
     where T : unmanaged
     where TArray : class

@@ -4,13 +4,19 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Calls models with .NET types or by their signature, over any transport.</summary>
+/// <summary>
+/// Extension methods that call a model with .NET objects, or with values that are converted according to the model's signature. The methods
+/// work over HTTP, gRPC and grains.
+/// </summary>
 public static class InferenceClientExtensions
 {
-    /// <summary>Returns a typed client for a model. Sends no request.</summary>
+    /// <summary>Returns a typed client for a model. Creating the client sends no request to the cluster.</summary>
     /// <param name="client">The client that calls the model.</param>
     /// <param name="name">The model's name.</param>
-    /// <param name="reference">A version number, an alias or <c>latest</c>; null: the model's traffic policy decides.</param>
+    /// <param name="reference">
+    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the model's traffic policy chooses the
+    /// version.
+    /// </param>
     /// <typeparam name="TIn">The type of an input row: each property is an input.</typeparam>
     /// <typeparam name="TOut">The type of an output row: each property is an output.</typeparam>
     [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
@@ -22,10 +28,11 @@ public static class InferenceClientExtensions
     ) => new(client, name, new InferenceCallOptions { Reference = reference });
 
     /// <summary>
-    /// Runs a model on values converted according to its signature: <c>client.InferAsync("iris", r => r.Set("x", 5.1, 3.5, 1.4,
-    /// 0.2))</c>. Fetches the signature on every call; use the other overload to avoid that.
+    /// Runs a model on values that are converted to the tensor types of the model's signature, as in <c>client.InferAsync("iris", r =>
+    /// r.Set("x", 5.1, 3.5, 1.4, 0.2))</c>. This overload fetches the model's signature on every call. To avoid the extra request, use the
+    /// overload that takes a known signature.
     /// </summary>
-    /// <exception cref="InvalidInputException">A value or an input's name doesn't fit the signature.</exception>
+    /// <exception cref="InvalidInputException">A value or an input's name does not match the model's signature.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public static async Task<InferenceResponse> InferAsync(
         this IInferenceClient client,
@@ -45,7 +52,7 @@ public static class InferenceClientExtensions
     }
 
     /// <summary>Runs a model on values converted according to a known signature.</summary>
-    /// <exception cref="InvalidInputException">A value or an input's name doesn't fit the signature.</exception>
+    /// <exception cref="InvalidInputException">A value or an input's name does not match the model's signature.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public static Task<InferenceResponse> InferAsync(
         this IInferenceClient client,
@@ -64,7 +71,7 @@ public static class InferenceClientExtensions
     }
 
     /// <summary>Gets an output by name.</summary>
-    /// <exception cref="InvalidInputException">The response has no such output.</exception>
+    /// <exception cref="InvalidInputException">The response has no output with this name.</exception>
     public static InferenceTensor Output(this InferenceResponse response, string name)
     {
         ArgumentNullException.ThrowIfNull(response);

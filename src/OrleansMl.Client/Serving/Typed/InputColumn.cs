@@ -12,8 +12,8 @@ internal abstract class InputColumn<TRow>
 }
 
 /// <summary>Builds one input tensor from rows.</summary>
-/// <param name="property">The property that it is read from.</param>
-/// <param name="get">Reads it.</param>
+/// <param name="property">The property from which the tensor's values are read.</param>
+/// <param name="get">A function that reads the property from a row.</param>
 /// <param name="tensor">The input.</param>
 internal sealed class InputColumn<TRow, TValue>(
     TypedProperty property,

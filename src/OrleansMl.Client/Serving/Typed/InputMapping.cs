@@ -5,13 +5,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Maps rows to a model's inputs. Checked once against a version's signature, and compiled once per type.</summary>
+/// <summary>Maps rows to a model's inputs. The mapping is checked once against a model version's signature, and compiled once per row type.</summary>
 internal sealed class InputMapping<TRow>
 {
     private readonly ModelDescription _model;
     private readonly InputColumn<TRow>[] _columns;
 
-    /// <exception cref="InvalidInputException">The type doesn't fit the model; the message names the property, what was expected and what was found.</exception>
+    /// <exception cref="InvalidInputException">
+    /// The row type does not match the model's signature. The error message names the property, what was expected and what was found.
+    /// </exception>
     [RequiresDynamicCode("Compiles access to properties.")]
     [RequiresUnreferencedCode("Reads a type's properties.")]
     public InputMapping(ModelDescription model)
@@ -47,8 +49,8 @@ internal sealed class InputMapping<TRow>
         _columns = [.. columns];
     }
 
-    /// <summary>Makes the inputs.</summary>
-    /// <exception cref="InvalidInputException">A row's values can't be a row of an input.</exception>
+    /// <summary>Builds the input tensors from rows.</summary>
+    /// <exception cref="InvalidInputException">A row's values do not form a valid row of an input tensor.</exception>
     public IReadOnlyList<InferenceTensor> Make(IReadOnlyList<TRow> rows)
     {
         foreach (var input in _model.Inputs)

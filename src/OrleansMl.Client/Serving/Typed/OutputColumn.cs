@@ -13,7 +13,7 @@ internal sealed class OutputColumn<TValue>(TypedProperty property) : OutputColum
 {
     private readonly TensorValue<TValue> _value = (TensorValue<TValue>)property.Value;
 
-    /// <summary>The values, one a row.</summary>
+    /// <summary>The output's values, with one value per row.</summary>
     public TValue[] Values { get; private set; } = [];
 
     public override void Read(InferenceTensor tensor, int rows)

@@ -6,13 +6,15 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Maps a model's outputs to rows. Checked once against a version's signature, and compiled once per type.</summary>
+/// <summary>Maps a model's outputs to rows. The mapping is checked once against a model version's signature, and compiled once per row type.</summary>
 internal sealed class OutputMapping<TRow>
 {
     private readonly (TypedProperty Property, string Output)[] _outputs;
     private readonly Func<OutputColumn[], int, TRow> _make;
 
-    /// <exception cref="InvalidInputException">The type doesn't fit the model; the message names the property, what was expected and what was found.</exception>
+    /// <exception cref="InvalidInputException">
+    /// The row type does not match the model's signature. The error message names the property, what was expected and what was found.
+    /// </exception>
     [RequiresDynamicCode("Compiles access to properties.")]
     [RequiresUnreferencedCode("Reads a type's properties and constructors.")]
     public OutputMapping(ModelDescription model)
@@ -27,11 +29,11 @@ internal sealed class OutputMapping<TRow>
         _make = Maker([.. outputs.Select(output => output.Item1)]);
     }
 
-    /// <summary>The outputs to ask for.</summary>
+    /// <summary>The names of the model outputs to request.</summary>
     public IReadOnlyList<string> Outputs => [.. _outputs.Select(o => o.Output).Distinct()];
 
-    /// <summary>Makes the rows.</summary>
-    /// <exception cref="InvalidOperationException">An output is not what the signature said.</exception>
+    /// <summary>Builds the output rows from a response.</summary>
+    /// <exception cref="InvalidOperationException">An output does not match the model's signature.</exception>
     [RequiresDynamicCode("Constructs generic types from the property types at run time.")]
     public IReadOnlyList<TRow> Make(InferenceResponse response, int rows)
     {

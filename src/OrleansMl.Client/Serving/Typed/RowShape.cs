@@ -8,9 +8,9 @@ internal static class RowShape
 {
     /// <summary>Infers the dimensions.</summary>
     /// <param name="tensor">The model's input.</param>
-    /// <param name="given">The dimensions from an attribute; null: none.</param>
-    /// <param name="own">The value's own dimensions; null: it is flat.</param>
-    /// <param name="count">The value's elements.</param>
+    /// <param name="given">The dimensions set by an attribute, or null if no attribute sets them.</param>
+    /// <param name="own">The value's own dimensions, or null if the value is a flat list.</param>
+    /// <param name="count">The number of elements in the value.</param>
     /// <param name="place">The value's location, for error messages.</param>
     /// <exception cref="InvalidInputException">The value's shape does not match one row of the input.</exception>
     public static long[] Of(

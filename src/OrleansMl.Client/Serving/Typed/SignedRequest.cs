@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Builds a request from a model's signature. Values are set by input name; types and shapes follow from the signature.</summary>
+/// <summary>Builds a request from a model's signature. You set values by input name, and the model's signature determines the tensors' types and shapes.</summary>
 public sealed class SignedRequest
 {
     private readonly ModelDescription _model;
@@ -16,9 +16,12 @@ public sealed class SignedRequest
     /// <summary>Sets an input's numbers or booleans, in row-major order.</summary>
     /// <param name="input">The input's name.</param>
     /// <param name="values">
-    /// The elements of all rows. They are converted to the input's datatype if that is lossless (floating-point numbers may be rounded).
+    /// The elements of all rows. The values are converted to the input's datatype if the conversion is lossless, except that floating-point
+    /// numbers may be rounded.
     /// </param>
-    /// <exception cref="InvalidInputException">The model has no such input, a value does not fit its datatype, or the values do not form complete rows.</exception>
+    /// <exception cref="InvalidInputException">
+    /// The model has no input with this name, a value does not fit the input's datatype, or the values do not form complete rows.
+    /// </exception>
     public SignedRequest Set<T>(string input, params ReadOnlySpan<T> values)
         where T : unmanaged
     {
@@ -33,7 +36,7 @@ public sealed class SignedRequest
     }
 
     /// <summary>Sets an input's strings, in row-major order.</summary>
-    /// <exception cref="InvalidInputException">The model has no such input, it does not accept strings, or the values do not form complete rows.</exception>
+    /// <exception cref="InvalidInputException">The model has no input with this name, the input does not accept strings, or the values do not form complete rows.</exception>
     public SignedRequest Set(string input, params IReadOnlyList<string> values)
     {
         ArgumentNullException.ThrowIfNull(values);

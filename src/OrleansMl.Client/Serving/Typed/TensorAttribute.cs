@@ -1,22 +1,25 @@
 namespace OrleansMl.Client.Serving.Typed;
 
-/// <summary>Configures how a property or record parameter maps to a tensor, when its name is not enough.</summary>
+/// <summary>
+/// Configures how a property or record parameter maps to a tensor. Use the attribute to set a different tensor name or an explicit shape,
+/// or to exclude the property.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class TensorAttribute : Attribute
 {
-    /// <summary>Uses the property's name; for setting only <see cref="Shape"/>.</summary>
+    /// <summary>Creates an attribute that keeps the property's name as the tensor's name, for example to set only <see cref="Shape"/>.</summary>
     public TensorAttribute() { }
 
     /// <summary>Names the tensor.</summary>
     /// <param name="name">The input's or output's name in the model's signature.</param>
     public TensorAttribute(string name) => Name = name;
 
-    /// <summary>The tensor's name; null: the property's.</summary>
+    /// <summary>The tensor's name, or null to use the property's name.</summary>
     public string? Name { get; }
 
     /// <summary>
-    /// The shape of one row. Set it if the property is a flat array and the model's input has more than one dynamic dimension. Default: the
-    /// model's shape, with one dynamic dimension inferred.
+    /// The shape of one row. Set the shape if the property is a flat array and the model's input has more than one dynamic dimension. By
+    /// default, the shape comes from the model's signature, and one dynamic dimension is inferred from the number of elements.
     /// </summary>
     public long[]? Shape { get; init; }
 

@@ -22,11 +22,11 @@ internal static class TensorTypes
         [typeof(string)] = "BYTES",
     };
 
-    /// <summary>The .NET type of a datatype's elements; null: none (BF16).</summary>
+    /// <summary>The .NET type of a datatype's elements, or null if .NET has no matching type, as for BF16.</summary>
     public static Type? ElementOf(string datatype) =>
         Datatypes.FirstOrDefault(entry => entry.Value == datatype).Key;
 
-    /// <summary>Returns a property's datatype and converter; null: its type cannot be mapped to a tensor.</summary>
+    /// <summary>Returns a property's datatype and converter, or null if the property's type cannot be mapped to a tensor.</summary>
     [RequiresDynamicCode("Makes generic types of properties' types.")]
     [RequiresUnreferencedCode("Makes generic types of properties' types.")]
     public static (string Datatype, object Value)? Of(Type type)

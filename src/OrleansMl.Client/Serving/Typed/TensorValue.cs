@@ -5,13 +5,13 @@ namespace OrleansMl.Client.Serving.Typed;
 /// <summary>Converts one row's .NET value to and from tensor elements.</summary>
 internal abstract class TensorValue<TValue>
 {
-    /// <summary>Whether it is one element.</summary>
+    /// <summary>Whether the value is a single element.</summary>
     public virtual bool IsScalar => false;
 
     /// <summary>How many elements a value has.</summary>
     public abstract long Count(TValue value);
 
-    /// <summary>The value's own dimensions; null: it is flat.</summary>
+    /// <summary>The value's own dimensions, or null if the value is a flat list.</summary>
     public virtual long[]? Dimensions(TValue value) => null;
 
     /// <summary>Appends the value's elements.</summary>

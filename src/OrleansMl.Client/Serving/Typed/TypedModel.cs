@@ -5,22 +5,22 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>
-/// A typed client for a model. Properties of <typeparamref name="TIn"/> map to inputs, and those of <typeparamref name="TOut"/> to
-/// outputs, by name. Each object is a row; a list of objects is one request, with rows along the first dimension. Thread-safe; reuse
-/// the instance to avoid fetching the model's signature again.
+/// A typed client for a model. Properties of <typeparamref name="TIn"/> map to inputs, and those of <typeparamref name="TOut"/> to outputs,
+/// by name. Each input object is one row. A list of objects is sent as one request, with the rows along the tensors' first dimension. The
+/// client is thread-safe. Reuse one instance to avoid fetching the model's signature again.
 /// </summary>
 /// <typeparam name="TIn">The type of an input row.</typeparam>
-/// <typeparam name="TOut">The type of an output row; outputs without a property are not requested.</typeparam>
+/// <typeparam name="TOut">The type of an output row. Model outputs that have no matching property are not requested.</typeparam>
 public sealed class TypedModel<TIn, TOut>
 {
     private readonly IInferenceClient _client;
     private readonly InferenceCallOptions _options;
     private volatile Mapping? _mapping;
 
-    /// <summary>Creates the client. Sends no request.</summary>
+    /// <summary>Creates the client. Creating the client sends no request to the cluster.</summary>
     /// <param name="client">The client that calls the model.</param>
     /// <param name="name">The model's name.</param>
-    /// <param name="options">The options for each call; null: the defaults.</param>
+    /// <param name="options">The options for each call, or null to use the defaults.</param>
     [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public TypedModel(IInferenceClient client, string name, InferenceCallOptions? options = null)
@@ -33,23 +33,26 @@ public sealed class TypedModel<TIn, TOut>
     /// <summary>The model's name.</summary>
     public string Name { get; }
 
-    /// <summary>Checks the types against the model's signature; the first call does it too.</summary>
-    /// <exception cref="InvalidInputException">A type doesn't fit; the message names the property, what was expected and what was found.</exception>
-    /// <exception cref="OrleansMlException">No such model or version, or no response in time.</exception>
+    /// <summary>Checks the input and output types against the model's signature. The first inference call also checks the types automatically.</summary>
+    /// <exception cref="InvalidInputException">
+    /// The input or output type does not match the model's signature. The error message names the property, what was expected and what was
+    /// found.
+    /// </exception>
+    /// <exception cref="OrleansMlException">The model or version does not exist, or the cluster did not respond in time.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken = default) =>
         await LoadAsync(cancellationToken);
 
     /// <summary>Runs the model on one row.</summary>
-    /// <exception cref="InvalidInputException">A type or a value doesn't fit the model's signature.</exception>
+    /// <exception cref="InvalidInputException">A type or a value does not match the model's signature.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public async Task<TOut> InferAsync(TIn row, CancellationToken cancellationToken = default) =>
         (await InferAsync([row], cancellationToken))[0];
 
     /// <summary>Runs the model on rows, in one request.</summary>
-    /// <param name="rows">1 or more.</param>
+    /// <param name="rows">The input rows, at least one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>One output per row, in input order.</returns>
-    /// <exception cref="InvalidInputException">There are no rows, or a type or a value doesn't fit the model's signature.</exception>
+    /// <exception cref="InvalidInputException">There are no rows, or a type or a value does not match the model's signature.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public async Task<IReadOnlyList<TOut>> InferAsync(
         IReadOnlyList<TIn> rows,

@@ -8,10 +8,10 @@ namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>A property mapped to a tensor.</summary>
 /// <param name="Property">The property.</param>
-/// <param name="Tensor">The tensor's name from the attribute; null to use the property's name.</param>
+/// <param name="Tensor">The tensor's name from the attribute, or null to use the property's name.</param>
 /// <param name="Shape">The shape of one row from the attribute, if it has one.</param>
-/// <param name="Datatype">The datatype of its elements.</param>
-/// <param name="Value">Its <see cref="TensorValue{TValue}"/>.</param>
+/// <param name="Datatype">The datatype of the property's elements.</param>
+/// <param name="Value">The <see cref="TensorValue{TValue}"/> that converts the property's values.</param>
 internal sealed record TypedProperty(
     PropertyInfo Property,
     string? Tensor,
@@ -56,10 +56,10 @@ internal sealed record TypedProperty(
 
     /// <summary>Finds the tensor to which this property maps.</summary>
     /// <param name="model">The model.</param>
-    /// <param name="tensors">Its inputs or outputs.</param>
+    /// <param name="tensors">The model's inputs or outputs.</param>
     /// <param name="kind">The noun for a tensor in error messages: input or output.</param>
     /// <param name="verb">The verb that introduces the model's tensors in error messages.</param>
-    /// <exception cref="InvalidInputException">No tensor has its name, or the tensor has a different type.</exception>
+    /// <exception cref="InvalidInputException">No tensor has the property's name, or the tensor has a different type.</exception>
     public TensorSignature Fit(
         ModelDescription model,
         IReadOnlyList<TensorSignature> tensors,
