@@ -59,7 +59,7 @@ internal static class FlowFollower
             foreach (var step in RunOf(work)?.Steps ?? [])
             {
                 if (step.Phase >= FlowStepPhase.Succeeded && told.Add(step.Name))
-                    session.Line(FlowText.Step(step));
+                    session.Line(FlowStepText.Describe(step));
             }
         }
         session.Result(newest!, () => session.Line(WorkText.Line(newest!)));

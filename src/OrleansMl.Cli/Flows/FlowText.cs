@@ -1,4 +1,3 @@
-using System.Text.Json;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Flows;
@@ -55,17 +54,6 @@ internal static class FlowText
             session.Line($"{TextFormat.Time(time)}  scheduled run");
     }
 
-    public static string Step(FlowStep step) =>
-        $"{step.Name}: {Phase(step.Phase)}"
-        + (
-            step is { StartedAt: { } from, EndedAt: { } to }
-                ? $" in {TextFormat.Seconds((to - from).TotalSeconds)}"
-                : ""
-        )
-        + (step.IsCached ? " (cached result)" : "")
-        + (Outcome(step) is { } outcome ? $": {outcome}" : "")
-        + (step.Reason is null ? "" : $": {step.Reason}");
-
     public static string Firing(ScheduleFiring firing) =>
         $"{Word(firing)} (trigger: {Why(firing)})"
         + (firing.Job is null ? "" : $", run {firing.Job}")
@@ -102,32 +90,6 @@ internal static class FlowText
         );
     }
 
-    /// <summary>Describes the result of a step that trained or promoted a model; null for other steps.</summary>
-    private static string? Outcome(FlowStep step)
-    {
-        if (
-            ResultOf(step, "isPromoted") is { } isPromoted
-            && ResultOf(step, "alias") is { } alias
-            && ResultOf(step, "model") is { } model
-        )
-            return $"{model} was {(isPromoted == "true" ? "" : "not ")}promoted to '{alias}'";
-        if (ResultOf(step, "promoted") is { } promoted && ResultOf(step, "version") is { } version)
-            return promoted == "true" ? $"trained and promoted {version}" : $"trained {version}";
-        return null;
-    }
-
-    // A run may keep only some properties of a step's result.
-    private static string? ResultOf(FlowStep step, string property) =>
-        step.Result is { ValueKind: JsonValueKind.Object } result
-        && result.TryGetProperty(property, out var value)
-            ? value.ValueKind switch
-            {
-                JsonValueKind.String => value.GetString(),
-                JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
-                _ => null,
-            }
-            : null;
-
     private static string Why(ScheduleFiring firing) =>
         firing.Cause ?? (firing.IsManual ? "manual" : TextFormat.Time(firing.Due));
 
@@ -137,7 +99,4 @@ internal static class FlowText
                 ? "succeeded"
                 : "failed"
             : firing.Outcome.ToString().ToLowerInvariant();
-
-    private static string Phase(FlowStepPhase phase) =>
-        phase is FlowStepPhase.Refused ? "rejected" : phase.ToString().ToLowerInvariant();
 }

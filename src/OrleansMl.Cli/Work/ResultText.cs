@@ -1,5 +1,4 @@
 using System.Text.Json;
-using OrleansMl.Cli.Flows;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Screening;
@@ -40,7 +39,7 @@ internal static class ResultText
                 break;
             case "flow":
                 foreach (var step in Read<FlowRun>(result).Steps)
-                    session.Line(FlowText.Step(step));
+                    session.Line(FlowStepText.Describe(step));
                 break;
             case "report":
                 var report = Read<ReportSummary>(result);

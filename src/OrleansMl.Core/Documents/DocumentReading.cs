@@ -1,4 +1,3 @@
-using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Documents;
 
@@ -75,7 +74,7 @@ internal class DocumentReading(
                     last.Line,
                     last.Column,
                     "",
-                    $"and {Plurals.Count(_unlisted, "more error that is", "more errors that are")} not listed."
+                    $"and {_unlisted:N0} more {(_unlisted == 1 ? "error that is" : "errors that are")} not listed."
                 )
             );
         }

@@ -3,6 +3,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Training;
 
 namespace OrleansMl.Engines.Torch.Online;
 

@@ -1,5 +1,4 @@
 using OrleansMl.Core.Training.Diagnostics;
-using OrleansMl.Engines.Torch.Online;
 using OrleansMl.Engines.Torch.Sharing;
 
 namespace OrleansMl.Engines.Torch.Training;

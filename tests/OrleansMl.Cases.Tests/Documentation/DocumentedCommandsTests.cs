@@ -36,6 +36,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/reports/debugging.md",
         "docs/guides/reports/performance.md",
         "docs/guides/serving/batch-scoring.md",
+        "docs/guides/serving/explanations.md",
         "docs/guides/serving/inference-pipelines.md",
         "docs/guides/serving/predictions.md",
         "docs/guides/training/data-leakage.md",

@@ -1,4 +1,4 @@
-namespace OrleansMl.Engines.Torch.Online;
+namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>The state of one output's <see cref="OnlineBaseline"/>; part of a checkpoint.</summary>
 internal sealed record BaselineSums
