@@ -70,6 +70,8 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             throw new ConflictException("This process is already executing another training run.");
         try
         {
+            // Both torch and LightGBM bring OpenMP. Torch's must come first, even if only a later job of this process uses torch.
+            TorchOpenMp.Load();
             if (job.Screening is { } screening)
                 return Screen(job, screening, observer);
             if (job.Analysis is null)
@@ -95,7 +97,6 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         ITrainingObserver observer
     )
     {
-        // This also loads torch's OpenMP, which must come before LightGBM's.
         torch.set_num_threads(job.Threads);
         var batcher = new MicroBatcher(_options.OpenDevice(job.Device));
         var trainer = new NetworkTrainer(
@@ -182,15 +183,14 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 || plan.CrossValidation is not null
             );
 
-        // Both torch and LightGBM bring OpenMP, and torch's must come first; trees and fitted linear models need no torch.
+        // Trees and fitted linear models need no torch.
         if (
             !isFitted
             || NetworkTrainer.NeedsTorch(plan)
             || plan.Members.Any(member => NetworkTrainer.NeedsTorch(member.Plan))
         )
             _ = batcher.Value;
-        else if (job.IsTrial)
-            TorchOpenMp.Load();
+
         var cache = _tables.For(job, plan, BudgetOf(job));
         using var placement = new TablePlacement(job, plan, BudgetOf(job), observer);
         var loader = new TableLoader(_reader, placement);

@@ -4,7 +4,6 @@ using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
-using OrleansMl.Silo.Training.Devices;
 
 namespace OrleansMl.Silo.Training;
 
@@ -22,8 +21,8 @@ internal sealed partial class AttemptSession
             ? await shared.GatherAsync(_kill.Token)
             : TrainingPart.Whole;
         var job = await PrepareAsync(scratch, files, part);
-        var warm = TakeWarmWorker();
-        var worker = warm ?? LinkedWorker.Start(services);
+        var warm = services.WarmWorkersOf(slot);
+        var worker = TakeIdleWorker(warm) ?? LinkedWorker.Start(services);
         var (link, process) = worker;
         LogStarted(Assignment.Run, Assignment.Attempt, slot, process.Id);
         var isReusable = false;
@@ -43,7 +42,7 @@ internal sealed partial class AttemptSession
         finally
         {
             Detach();
-            if (!isReusable || !services.Warm!.TryKeep(worker, services.MemoryLimitBytes))
+            if (!isReusable || !warm!.TryKeep(worker, services.MemoryLimitBytes))
             {
                 process.Kill();
                 await process.Exited;
@@ -56,12 +55,12 @@ internal sealed partial class AttemptSession
             SetVerdict(new AttemptVerdict(AttemptOutcome.Crashed, $"The worker process {exit}."));
     }
 
-    /// <summary>Takes a trial's idle worker for the final training of a search. Such a worker has a trial's low priority, so other runs start their own.</summary>
-    private LinkedWorker? TakeWarmWorker() =>
-        Assignment.Spec.SubmittedBy.StartsWith("search/", StringComparison.Ordinal)
-        && !DeviceMonitor.IsGpu(slot)
-            ? services.Warm?.Take()
-            : null;
+    /// <summary>Takes an idle worker. Only the final training of a search may use a trial's worker, because that has a low priority.</summary>
+    private LinkedWorker? TakeIdleWorker(WarmWorkers? warm)
+    {
+        var endsSearch = Assignment.Spec.SubmittedBy.StartsWith("search/", StringComparison.Ordinal);
+        return (endsSearch ? warm?.Take(givesWay: true) : null) ?? warm?.Take(givesWay: false);
+    }
 
     private WorkerPartner? FindPartner() =>
         Assignment.Spec switch

@@ -44,9 +44,12 @@ internal sealed record SupervisorServices(
     /// <summary>Determines which resources a run may read.</summary>
     public IProjects Projects { get; init; } = ProjectTable.Empty;
 
-    /// <summary>The idle workers of trials, which the final training of a search also uses; null starts a worker for each attempt.</summary>
+    /// <summary>The silo's idle workers; null starts a worker for each job.</summary>
     public WarmWorkers? Warm { get; init; }
 
     /// <summary>Probes the device of a failed attempt; null if devices are not monitored.</summary>
     public DeviceMonitor? Devices { get; init; }
+
+    /// <summary>Returns the idle workers that a slot may use. A GPU slot has none, because an idle worker would keep its GPU memory.</summary>
+    public WarmWorkers? WarmWorkersOf(string slot) => DeviceMonitor.IsGpu(slot) ? null : Warm;
 }

@@ -18,7 +18,6 @@ namespace OrleansMl.Silo.Training;
 internal sealed class TrialWork(
     SupervisorServices supervision,
     TrialSlots slots,
-    WarmWorkers warmWorkers,
     DeviceMonitor devices,
     IGrainFactory grains,
     IInferenceEngine engine
@@ -109,9 +108,7 @@ internal sealed class TrialWork(
                 received => verdict = received,
                 (channel, process, watch) =>
                     ReadWorkerMessagesAsync(work, channel, process, watch, () => verdict, stop),
-                givesWay: true,
-                // An idle worker would keep its GPU memory.
-                warm: DeviceMonitor.IsGpu(slot) ? null : warmWorkers
+                givesWay: true
             );
             var result = await devices.GuardAsync(device, worker, stop);
             return result ?? throw new OperationCanceledException(stop);

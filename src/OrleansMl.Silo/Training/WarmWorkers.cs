@@ -1,8 +1,8 @@
 namespace OrleansMl.Silo.Training;
 
 /// <summary>
-/// Keeps the workers of finished trials for the next trial and for the final training. Starting a process, compiling its code and loading LibTorch take longer
-/// than most trials on a small table.
+/// Keeps the CPU workers of finished jobs for the next job. Starting a process, compiling its code and loading LibTorch take longer
+/// than most training runs on a small table.
 /// </summary>
 internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
 {
@@ -15,12 +15,17 @@ internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly List<IdleWorker> _idle = [];
 
-    /// <summary>Takes the most recently used worker; null if none is idle.</summary>
-    public LinkedWorker? Take()
+    /// <summary>Takes the most recently used worker of a priority; null if none is idle.</summary>
+    /// <param name="givesWay">Whether the job runs at low priority. An unprivileged silo cannot raise a worker's priority again.</param>
+    public LinkedWorker? Take(bool givesWay)
     {
         lock (_lock)
         {
-            if (_idle.FindLast(idle => !idle.Worker.Process.Exited.IsCompleted) is not { } last)
+            var last = _idle.FindLast(idle =>
+                idle.Worker.Process is { Exited.IsCompleted: false } process
+                && process.GivesWay == givesWay
+            );
+            if (last is null)
                 return null;
 
             _idle.Remove(last);
@@ -46,7 +51,7 @@ internal sealed class WarmWorkers(TimeProvider time) : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        while (Take() is { } worker)
+        while ((Take(givesWay: true) ?? Take(givesWay: false)) is { } worker)
             await worker.DisposeAsync();
     }
 

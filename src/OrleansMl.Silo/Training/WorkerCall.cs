@@ -3,7 +3,7 @@ using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Silo.Training;
 
-/// <summary>Starts a worker process for one job of a piece of work, watches it, and sees to its end.</summary>
+/// <summary>Runs one job of a task in a new or idle worker process, and watches the process.</summary>
 internal static class WorkerCall
 {
     /// <summary>Lets a worker do a job.</summary>
@@ -14,7 +14,6 @@ internal static class WorkerCall
     /// <param name="refused">Told why the worker had to be killed.</param>
     /// <param name="follow">Reads what the worker says to its last word.</param>
     /// <param name="givesWay">Whether others on the machine go first.</param>
-    /// <param name="warm">Supplies an idle worker, and keeps the worker after a successful job; null starts and ends a process.</param>
     public static async Task<T> RunAsync<T>(
         SupervisorServices services,
         string slot,
@@ -22,11 +21,11 @@ internal static class WorkerCall
         CancellationTokenSource kill,
         Action<AttemptVerdict> refused,
         Func<WorkerChannel, WorkerProcess, WorkerWatch, Task<T>> follow,
-        bool givesWay = false,
-        WarmWorkers? warm = null
+        bool givesWay = false
     )
     {
-        var worker = warm?.Take() ?? LinkedWorker.Start(services);
+        var warm = services.WarmWorkersOf(slot);
+        var worker = warm?.Take(givesWay) ?? LinkedWorker.Start(services);
         var (link, process) = worker;
         var isReusable = false;
         try

@@ -73,6 +73,9 @@ internal sealed partial class WorkerProcess : IDisposable
         }
     }
 
+    /// <summary>Whether <see cref="GiveWay"/> has lowered the process's priority.</summary>
+    public bool GivesWay { get; private set; }
+
     /// <summary>Forgets the lines of an earlier job.</summary>
     public void ClearLogTail()
     {
@@ -83,6 +86,7 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <summary>Lets others on the machine go first. Threads that it starts do so, too.</summary>
     public void GiveWay()
     {
+        GivesWay = true;
         if (!OperatingSystem.IsWindows())
         {
             // Relative to the silo, whose own priority an operator may have changed. A failure leaves the priority as it is.

@@ -31,16 +31,20 @@ public sealed class WorkerSupervisorTests
     }
 
     [Theory]
-    [InlineData("search/s1", 1)]
-    [InlineData("alice", 2)]
-    public async Task Only_the_final_training_of_a_search_takes_an_idle_worker(
+    [InlineData("alice", false, 1)]
+    [InlineData("alice", true, 2)]
+    [InlineData("search/s1", true, 1)]
+    public async Task A_run_takes_an_idle_worker_but_only_a_search_takes_one_of_low_priority(
         string submitter,
+        bool givesWay,
         int processes
     )
     {
         await using var warm = new WarmWorkers(new FakeTimeProvider());
         using var fixture = new SupervisorFixture(warm: warm);
         var idle = LinkedWorker.Start(fixture.Services);
+        if (givesWay)
+            idle.Process.GiveWay();
         Assert.True(warm.TryKeep(idle, long.MaxValue));
 
         var assignment = fixture.Assign(FewSteps, attempt: 1);
@@ -56,7 +60,7 @@ public sealed class WorkerSupervisorTests
 
         Assert.Equal("weights at 3", fixture.Artifacts.Text(result.Weights));
         Assert.Equal(processes, fixture.ProcessIds.Count);
-        await using var kept = warm.Take();
+        await using var kept = warm.Take(givesWay);
         Assert.Same(idle, kept);
     }
 
