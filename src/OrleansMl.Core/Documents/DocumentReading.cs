@@ -1,4 +1,3 @@
-
 namespace OrleansMl.Core.Documents;
 
 /// <summary>What one reading of a document finds out: errors, and where each key stands.</summary>

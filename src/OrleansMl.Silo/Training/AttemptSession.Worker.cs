@@ -58,7 +58,10 @@ internal sealed partial class AttemptSession
     /// <summary>Takes an idle worker. Only the final training of a search may use a trial's worker, because that has a low priority.</summary>
     private LinkedWorker? TakeIdleWorker(WarmWorkers? warm)
     {
-        var endsSearch = Assignment.Spec.SubmittedBy.StartsWith("search/", StringComparison.Ordinal);
+        var endsSearch = Assignment.Spec.SubmittedBy.StartsWith(
+            "search/",
+            StringComparison.Ordinal
+        );
         return (endsSearch ? warm?.Take(givesWay: true) : null) ?? warm?.Take(givesWay: false);
     }
 
