@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
@@ -44,21 +45,35 @@ internal static class ScoringConsumers
     public static Task<Outcome> ExplainAsync(CombinationSession session, ModelKind kind) =>
         PredictRowsAsync(session, kind, VersionOf(kind), "--explain", "occlusion");
 
-    public static async Task<Outcome> PredictFileAsync(CombinationSession session, ModelKind kind)
+    public static Task<Outcome> PredictFileAsync(CombinationSession session, ModelKind kind) =>
+        ScoreFileAsync(session, kind, []);
+
+    public static Task<Outcome> ExplainFileAsync(CombinationSession session, ModelKind kind) =>
+        ScoreFileAsync(session, kind, ["--explain", "shapley-sampling", "--samples", "2"]);
+
+    private static async Task<Outcome> ScoreFileAsync(
+        CombinationSession session,
+        ModelKind kind,
+        string[] explanation
+    )
     {
         var output = await session.WriteAsync("", "csv");
-        var run = await session.RunAsync(
+        var run = await session.RunAsync([
             "predict",
             VersionOf(kind),
             "--file",
             await session.WriteTestFileAsync(),
             "--output",
-            output
-        );
+            output,
+            .. explanation,
+        ]);
 
         var lines = (await File.ReadAllLinesAsync(output, Token))
             .Select(line => line.Split(','))
             .ToList();
+        if (explanation.Length > 0)
+            Assert.All(lines.Skip(1), cells => AssertContributionsAddUp(lines[0], cells));
+
         return new Outcome(VersionOf(kind))
         {
             Predictions =
@@ -69,6 +84,19 @@ internal static class ScoringConsumers
             ],
             Features = () => FeaturesOf(run.Json),
         };
+    }
+
+    private static void AssertContributionsAddUp(string[] header, string[] cells)
+    {
+        var explained = Sum("explained_value");
+        Assert.Equal(explained, Sum("base_value") + Sum("contribution_"), 1e-3 * Math.Max(1, Math.Abs(explained)));
+        Assert.Contains(header, name => name.StartsWith("contribution_", StringComparison.Ordinal));
+
+        double Sum(string prefix) =>
+            header
+                .Zip(cells)
+                .Where(cell => cell.First.StartsWith(prefix, StringComparison.Ordinal))
+                .Sum(cell => double.Parse(cell.Second, CultureInfo.InvariantCulture));
     }
 
     public static async Task<Outcome> BatchAsync(CombinationSession session, ModelKind kind)
