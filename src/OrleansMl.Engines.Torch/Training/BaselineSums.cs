@@ -1,6 +1,6 @@
 namespace OrleansMl.Engines.Torch.Training;
 
-/// <summary>The state of one output's <see cref="OnlineBaseline"/>; part of a checkpoint.</summary>
+/// <summary>The state of one output's online baseline; part of a checkpoint.</summary>
 internal sealed record BaselineSums
 {
     /// <summary>Events by class index; empty for a number.</summary>

@@ -89,7 +89,11 @@ internal static class ScoringConsumers
     private static void AssertContributionsAddUp(string[] header, string[] cells)
     {
         var explained = Sum("explained_value");
-        Assert.Equal(explained, Sum("base_value") + Sum("contribution_"), 1e-3 * Math.Max(1, Math.Abs(explained)));
+        Assert.Equal(
+            explained,
+            Sum("base_value") + Sum("contribution_"),
+            1e-3 * Math.Max(1, Math.Abs(explained))
+        );
         Assert.Contains(header, name => name.StartsWith("contribution_", StringComparison.Ordinal));
 
         double Sum(string prefix) =>
