@@ -36,7 +36,7 @@ internal static class TokenCommand
         );
         var minutes = command.Option<double?>(
             "--minutes",
-            "Token lifetime in minutes. Default: the cluster's ClusterTokens:LifetimeSeconds."
+            "Token lifetime in minutes. If you omit this option, the token gets the cluster's default lifetime."
         );
         command.Examples("oml token issue --role predictor --minutes 5");
         return command.Runs(async session =>

@@ -36,7 +36,7 @@ public sealed record UsageHolding
     [Id(6)]
     public required DateTimeOffset SeenAt { get; init; }
 
-    /// <summary>Whether the silo released its share of the rate limits when it sent its last usage report.</summary>
+    /// <summary>Each silo enforces a part of a caller's rate limit. This value is true if the silo's last usage report gave that part back.</summary>
     [Id(7)]
     public bool IsReleased { get; init; }
 }

@@ -26,7 +26,7 @@ public sealed record TrainingDiagnostics
     [Id(2)]
     public string? Sanity { get; init; }
 
-    /// <summary>The file that holds the histograms and the model graph for a TensorBoard export. The file is null until the run ends.</summary>
+    /// <summary>The ID of the file with the histograms and the model graph for a TensorBoard export, or null until the run ends.</summary>
     [Id(3)]
     public Artifacts.ArtifactId? History { get; init; }
 }

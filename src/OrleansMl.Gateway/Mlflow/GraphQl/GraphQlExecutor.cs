@@ -108,7 +108,7 @@ internal sealed class GraphQlExecutor(HttpContext context)
     {
         if (++_calls > MaxCalls)
             throw new InvalidInputException(
-                $"The query looks up more than {MaxCalls} experiments and model versions. Request fewer runs."
+                $"The query needs more than {MaxCalls} lookups, because it asks for the experiment or model versions of too many runs. Request fewer runs."
             );
 
         var response = await handler(
