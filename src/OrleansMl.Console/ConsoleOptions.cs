@@ -21,16 +21,16 @@ public sealed class ConsoleOptions
     public double SessionHours { get; set; } = 12;
 
     /// <summary>
-    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's session is still valid. With more than 16
-    /// visible live pages on a silo, the period grows in proportion to their number.
+    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's session is still valid. If a silo is
+    /// updating more than 16 visible pages, the refresh interval grows in proportion to the number of pages.
     /// </summary>
     /// <value>The default is 2; 0.1 to 60.</value>
     [Range(0.1, 60)]
     public double RefreshSeconds { get; set; } = 2;
 
     /// <summary>
-    /// Maximum open pages that this silo updates live; each holds a connection and reads data. Further pages show a static snapshot with a
-    /// notice.
+    /// Maximum open pages that this silo updates live. Each live page holds a connection and reads data. Pages beyond the limit show a
+    /// static snapshot, with a notice that they are not being updated.
     /// </summary>
     /// <value>The default is 200; 0 to 10,000.</value>
     [Range(0, 10_000)]

@@ -8,24 +8,30 @@ namespace OrleansMl.Data;
 public sealed class DataOptions : ICheckedOptions
 {
     /// <summary>
-    /// Maximum rows per shard. With smaller shards, readers can skip more data and dataset versions can share more shards; larger shards
-    /// mean fewer files. Default 65,536.
+    /// Maximum rows per shard. Small shards let readers skip more data, and let dataset versions reuse more of each other's files. Large
+    /// shards reduce the number of files. Default 65,536.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxRowsPerShard { get; set; } = 65_536;
 
     /// <summary>
-    /// Uncompressed size in bytes at which an import finishes a shard and starts the next. This limits the temporary disk space of an
-    /// import. Default 64 MiB.
+    /// Uncompressed size in bytes at which an import finishes a shard and starts the next. The shard size limits how much temporary disk
+    /// space an import needs. Default 64 MiB.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxBytesPerShard { get; set; } = 64L << 20;
 
-    /// <summary>Maximum rows held in memory at once; also the size of a shard's row groups. Default 8,192.</summary>
+    /// <summary>
+    /// Maximum rows in a batch, the unit of data that an import holds in memory. Each batch becomes one Parquet row group in a shard.
+    /// Default 8,192.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxRowsPerBatch { get; set; } = 8_192;
 
-    /// <summary>Maximum bytes of values held in memory at once; a batch has at least one row. Default 8 MiB.</summary>
+    /// <summary>
+    /// Maximum bytes in a batch, the unit of data that an import holds in memory. A batch always has at least one row, even if that row
+    /// exceeds the limit. Default 8 MiB.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxBytesPerBatch { get; set; } = 8L << 20;
 
@@ -40,12 +46,16 @@ public sealed class DataOptions : ICheckedOptions
     public int MaxFiles { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum columns per dataset; a dataset version's metadata (its manifest) holds statistics for each column. Default 2,000.
+    /// Maximum columns per dataset. The limit keeps a dataset version's metadata small, because the metadata holds statistics for every
+    /// column. Default 2,000.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxColumns { get; set; } = 2_000;
 
-    /// <summary>Maximum bytes per image or vector. Rejects files whose header declares implausible sizes. Default 64 MiB.</summary>
+    /// <summary>
+    /// Maximum bytes per image or vector. A file is rejected if its header declares an image or vector that is larger than the limit.
+    /// Default 64 MiB.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxBytesPerValue { get; set; } = 64 << 20;
 
@@ -54,13 +64,14 @@ public sealed class DataOptions : ICheckedOptions
     public int MaxTextLength { get; set; } = 65_536;
 
     /// <summary>
-    /// Maximum characters per CSV record across all fields, which also limits how far an unclosed quote is read. The same number limits the
-    /// bytes of a JSON object and of a string in an Excel workbook. Default 4,194,304.
+    /// Maximum length of one record in an imported file. For CSV, the limit counts the characters of all fields in a row, so an unclosed
+    /// quote cannot make the import read indefinitely. For JSON, the limit counts the bytes of one object. For Excel, the limit counts the
+    /// bytes of one string. Default 4,194,304.
     /// </summary>
     [Range(1024, double.PositiveInfinity)]
     public int MaxRecordLength { get; set; } = 4 << 20;
 
-    /// <summary>Maximum uncompressed bytes of an Excel workbook. Protects against decompression bombs. Default 4 GiB.</summary>
+    /// <summary>Maximum uncompressed bytes of an Excel workbook. The limit protects against decompression bombs. Default 4 GiB.</summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxWorkbookBytes { get; set; } = 4L << 30;
 
@@ -73,25 +84,29 @@ public sealed class DataOptions : ICheckedOptions
     public int InferenceRows { get; set; } = 10_000;
 
     /// <summary>
-    /// CSV fields that denote a missing value, compared exactly after trimming. Default: the empty field, <c>NA</c>, <c>?</c> and
-    /// <c>null</c>.
+    /// The strings that denote a missing value in a CSV file. A field counts as missing if it matches one of the strings exactly, ignoring
+    /// surrounding whitespace. Default: the empty field, <c>NA</c>, <c>?</c> and <c>null</c>.
     /// </summary>
     public IReadOnlyList<string>? MissingValues { get; set; }
 
-    /// <summary>Maximum distinct values that statistics count per column and split. Default 10,000.</summary>
+    /// <summary>
+    /// Maximum number of distinct values whose frequencies are counted in a dataset's statistics. The limit applies to each column within
+    /// each split, such as the training split. Default 10,000.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValues { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum distinct values that statistics keep across all columns and splits. This limits the size of a dataset version's manifest,
-    /// which is sent between silos. Default 60,000.
+    /// Maximum number of distinct values whose frequencies are stored in a dataset's statistics, summed over all columns and splits. The
+    /// limit keeps a dataset version's metadata small enough to send between silos. Default 60,000.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValuesInAll { get; set; } = 60_000;
 
     /// <summary>
-    /// Maximum bytes of memory for counting distinct values during an import. Beyond the limit, the value counts of columns are marked as
-    /// truncated. Default 64 MiB.
+    /// Maximum bytes of memory that an import uses to count how often each distinct value occurs in each column. Once this memory is used
+    /// up, any column in which a new value appears gets incomplete counts. The dataset's statistics mark each column with incomplete counts
+    /// as truncated. Default 64 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MaxBytesOfDistinctValues { get; set; } = 64L << 20;

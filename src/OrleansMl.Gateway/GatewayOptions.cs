@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway;
 
 /// <summary>
 /// Limits and folders of the HTTP and gRPC API, which silos with the role <c>gateway</c> serve. Every request body, list and queue that a
-/// caller can fill has a limit here.
+/// caller can fill has a limit in this section.
 /// </summary>
 public sealed class GatewayOptions : ICheckedOptions
 {
@@ -62,7 +62,10 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentImports { get; set; } = 2;
 
-    /// <summary>Maximum queued imports and file predictions in this process. Further ones are rejected with 429.</summary>
+    /// <summary>
+    /// Maximum number of queued requests in this process that import a dataset or model, or that compute predictions for an uploaded file.
+    /// Requests beyond the limit are rejected with HTTP 429.
+    /// </summary>
     /// <value>The default is 64.</value>
     [Range(0, 100_000)]
     public int MaxQueuedImports { get; set; } = 64;
@@ -72,22 +75,22 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, 1_000)]
     public int MaxConcurrentExports { get; set; } = 4;
 
-    /// <summary>Maximum queued dataset exports in this process. Further ones are rejected with 429.</summary>
+    /// <summary>Maximum queued dataset exports in this process. Requests beyond the limit are rejected with HTTP 429.</summary>
     /// <value>The default is 64.</value>
     [Range(0, 100_000)]
     public int MaxQueuedExports { get; set; } = 64;
 
     /// <summary>
-    /// Maximum concurrent event streams in this process; each holds a connection and a subscription to updates in the cluster. Further ones
-    /// are rejected with 429.
+    /// Maximum concurrent event streams in this process. Each stream holds a connection and a subscription to updates in the cluster.
+    /// Requests beyond the limit are rejected with HTTP 429.
     /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxEventStreams { get; set; } = 1000;
 
     /// <summary>
-    /// The directory in which uploads are stored temporarily. The gateway uses its own subfolder, which it cleans at startup. The default
-    /// is in the silo's data folder.
+    /// The directory in which uploads are stored temporarily. The gateway creates its own subfolder in this directory and empties the
+    /// subfolder at startup. By default, the directory is inside the silo's data folder.
     /// </summary>
     /// <value>The default, outside a silo, is empty: the system's temporary folder.</value>
     public string SpoolDirectory { get; set; } = "";
@@ -109,55 +112,57 @@ public sealed class GatewayOptions : ICheckedOptions
 
     /// <summary>
     /// Origins of web pages that may request predictions from a browser (CORS), such as <c>https://app.example.org</c>, without a path.
-    /// <c>*</c> allows any origin. Browsers block other origins from reading responses. Applies only to the Open Inference Protocol,
-    /// <c>predict</c> and <c>feedback</c>, not to the rest of the API or the console. Cookies are never accepted: a page sends a key or
-    /// token in a header.
+    /// <c>*</c> allows any origin. Browsers prevent pages from unlisted origins from reading the responses. The list applies only to the
+    /// Open Inference Protocol and to the <c>predict</c> and <c>feedback</c> routes, not to the rest of the API or the console. A page from
+    /// another origin must send an API key or token in a header, because cookies are never accepted.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
 
     /// <summary>
-    /// Idle seconds after which an event stream sends a comment, so that proxies keep the connection open and dead connections are
-    /// detected.
+    /// Seconds without an event after which an event stream sends a keep-alive comment. Keep-alive comments stop proxies from closing an
+    /// idle connection, and let the gateway detect dead connections.
     /// </summary>
     /// <value>The default is 15.</value>
     [Range(0.1, 3_600)]
     public double HeartbeatSeconds { get; set; } = 15;
 
     /// <summary>
-    /// The server name that the Open Inference Protocol's server metadata reports. Clients use the name to identify the protocol dialect;
-    /// NVIDIA's examples only run with <c>triton</c>.
+    /// The server name that the Open Inference Protocol's server metadata reports. Clients use the name to identify the variant of the
+    /// protocol. NVIDIA's example clients run only if the server name is <c>triton</c>.
     /// </summary>
     /// <value>The default is <c>triton</c>.</value>
     public string ServerName { get; set; } = "triton";
 
     /// <summary>
-    /// Maximum in-flight requests per gRPC stream. At the limit, the next request is read only after a response is sent, which slows down a
-    /// client that sends faster than the model responds.
+    /// Maximum in-flight requests per gRPC stream. When a stream reaches the limit, the gateway reads the next request only after it has
+    /// sent a response. The limit therefore slows down a client that sends requests faster than the model responds.
     /// </summary>
     /// <value>The default is 32.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxStreamInFlight { get; set; } = 32;
 
     /// <summary>
-    /// Maximum model versions in the Open Inference Protocol's repository index, which is not paginated. A request for a larger index is
-    /// rejected with 400.
+    /// Maximum model versions in the Open Inference Protocol's repository index, which is not paginated. If the index would list more
+    /// versions than the limit, the request is rejected with HTTP 400.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxRepositoryIndex { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum concurrent requests in this process, including event streams and gRPC streams. Further requests, except health probes, are
-    /// rejected with 503 before their body is read. Requests with low-priority keys are rejected once 80% of the limit is reached.
+    /// Maximum concurrent requests in this process, including event streams and gRPC streams. Requests beyond the limit, except health
+    /// probes, are rejected with HTTP 503 before their body is read. Requests with low-priority API keys are rejected once 80% of the limit
+    /// is reached.
     /// </summary>
     /// <value>The default is 10,000: beyond it, answers come too late to be of use.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentRequests { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum bytes of HTTP bodies that this process holds in memory at once. A request that would exceed the limit is rejected with 503;
-    /// if the request declares its length, this happens before its body is read. Uploads to disk and gRPC messages do not count.
+    /// Maximum bytes of HTTP bodies that this process holds in memory at once. A request that would exceed the limit is rejected with HTTP
+    /// 503. If a request declares its length, the limit is checked before the body is read. Uploads to disk and gRPC messages do not count
+    /// towards the limit.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     public long MaxBytesInFlight { get; set; } = 1L << 30;
@@ -174,7 +179,7 @@ public sealed class GatewayOptions : ICheckedOptions
 
     /// <summary>
     /// The path prefix under which a proxy serves this gateway, such as <c>/team/ml</c>. Links, redirects and cookies include the prefix,
-    /// whether or not the proxy strips it from requests. Not needed if the proxy sends <c>X-Forwarded-Prefix</c>.
+    /// whether or not the proxy strips it from requests. The option is not needed if the proxy sends <c>X-Forwarded-Prefix</c>.
     /// </summary>
     /// <value>The default is empty: the proxy's header, else the root.</value>
     public string PathBase { get; set; } = "";

@@ -6,8 +6,8 @@ using OrleansMl.Storage.Tracking;
 namespace OrleansMl.Storage;
 
 /// <summary>
-/// The database and the artifact store, which holds files such as dataset shards, checkpoints and models. This section also limits what
-/// federated learning and experiment tracking store.
+/// The database and the artifact store, which holds files such as dataset shards, checkpoints and models. The <c>Storage</c> section also
+/// limits how much data federated learning and experiment tracking may store.
 /// </summary>
 public sealed class StorageOptions
 {

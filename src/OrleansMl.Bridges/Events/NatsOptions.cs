@@ -4,46 +4,50 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Bridges.Events;
 
 /// <summary>
-/// The connection to NATS JetStream, and the bridges that copy events between its streams and the cluster's topics. Use the same values on
-/// all silos; each partition of a bridge is processed by one silo at a time.
+/// The connection to NATS JetStream, and the bridges that copy events between its streams and the cluster's topics. Use the same bridge
+/// settings on all silos. Each partition of a bridge is processed by one silo at a time.
 /// </summary>
 public sealed class NatsOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "Bridges:Nats";
 
-    /// <summary>The server address, <c>nats://HOST:PORT</c>, or a comma-separated list; <c>tls://</c> requires TLS.</summary>
+    /// <summary>
+    /// The address of the NATS server (<c>nats://HOST:PORT</c>), or a comma-separated list of addresses. To require TLS, use <c>tls://</c>
+    /// instead of <c>nats://</c>.
+    /// </summary>
     /// <value>The default is empty: no bridges.</value>
     public string Url { get; set; } = "";
 
-    /// <summary>The NATS credentials file. Leave empty if the server needs none.</summary>
+    /// <summary>The NATS credentials file. Leave the option empty if the server does not require it.</summary>
     public string CredentialsFile { get; set; } = "";
 
-    /// <summary>The NATS user name. Leave empty if the server needs none.</summary>
+    /// <summary>The NATS user name. Leave the option empty if the server does not require it.</summary>
     public string Username { get; set; } = "";
 
     /// <summary>The user's password.</summary>
     public string Password { get; set; } = "";
 
     /// <summary>
-    /// Bridges from JetStream streams to the cluster's topics. Maps a bridge name to <c>STREAM TOPIC</c>, or to <c>STREAM SUBJECT TOPIC</c>
-    /// to filter by subject.
+    /// Bridges from JetStream streams to the cluster's topics. Each entry maps a bridge name to <c>STREAM TOPIC</c>. To copy only the
+    /// messages of one NATS subject, write <c>STREAM SUBJECT TOPIC</c>.
     /// </summary>
     public IDictionary<string, string> Incoming { get; set; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Bridges from the cluster's topics to NATS subjects that a JetStream stream captures. Maps a bridge name to <c>TOPIC SUBJECT</c>.
+    /// Bridges from the cluster's topics to NATS subjects that a JetStream stream captures. Each entry maps a bridge name to <c>TOPIC
+    /// SUBJECT</c>.
     /// </summary>
     public IDictionary<string, string> Outgoing { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>Messages or events per commit, 1 to 1,000.</summary>
+    /// <summary>Maximum number of messages or events that a bridge copies and commits in one batch, from 1 to 1,000.</summary>
     /// <value>The default is 100.</value>
     [Range(1, 1_000)]
     public int BatchSize { get; set; } = 100;
 
     /// <summary>
-    /// Seconds until JetStream redelivers an unacknowledged message, 1 to 3,600. If a silo is killed, the messages it was processing are
-    /// delayed this long.
+    /// Seconds until JetStream redelivers an unacknowledged message, 1 to 3,600. If a silo is killed, the messages that it was processing
+    /// are redelivered after this timeout.
     /// </summary>
     /// <value>The default is 10.</value>
     [Range(1, 3_600)]

@@ -4,23 +4,28 @@ namespace OrleansMl.Console.Trust;
 public sealed class SignInOptions
 {
     /// <summary>
-    /// The name of an issuer in <c>Security:Jwt:Issuers</c> that has an <c>Authority</c>. That issuer's claim settings and role mapping are
-    /// applied to the ID token. By default, users sign in only with API keys.
+    /// The name of an issuer in <c>Security:Jwt:Issuers</c> that has an <c>Authority</c>. When a user signs in, the named issuer's claim
+    /// settings and role mapping are applied to the user's ID token. By default, users sign in only with API keys.
     /// </summary>
     public string? Issuer { get; set; }
 
-    /// <summary>The console's client ID at the identity provider. Required if <c>Console:SignIn:Issuer</c> is set.</summary>
+    /// <summary>
+    /// The console's client ID at the identity provider. The client ID is required if <c>Console:SignIn:Issuer</c> is set.
+    /// </summary>
     public string? ClientId { get; set; }
 
     /// <summary>The client secret, which is sent in the body of the token request. Default: none, for a public client.</summary>
     public string? ClientSecret { get; set; }
 
-    /// <summary>The requested scopes, which must include <c>openid</c>. Some providers need another scope to issue the role claim.</summary>
+    /// <summary>
+    /// The requested scopes, which must include <c>openid</c>. Some identity providers include the user's roles in the token only if an
+    /// additional scope is requested.
+    /// </summary>
     /// <value>The default is openid and profile.</value>
     public IList<string> Scopes { get; set; } = ["openid", "profile"];
 
     /// <summary>
-    /// The redirect URI that is registered at the provider, such as <c>https://oml.example/console/sign-in/callback</c>. Set it if a
+    /// The redirect URI that is registered at the provider, such as <c>https://oml.example/console/sign-in/callback</c>. Set the URI if a
     /// proxy terminates TLS or changes the host name. Default: derived from the request.
     /// </summary>
     public string? RedirectUri { get; set; }

@@ -18,10 +18,10 @@ public sealed class CodeEnvironmentOptions
     /// <summary>How code in this environment is isolated. Default: <c>Code:Launcher</c>.</summary>
     public CodeLauncher? Launcher { get; set; }
 
-    /// <summary>Absolute paths that a sandbox or container may also read. Default: none.</summary>
+    /// <summary>Absolute paths of additional files and folders that code in a sandbox or container may read. Default: none.</summary>
     public IReadOnlyList<string> Mounts { get; set; } = [];
 
-    /// <summary>Additional environment variables of the code. Default: none.</summary>
+    /// <summary>Additional environment variables that are set for scripts and notebooks. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; set; } =
         new Dictionary<string, string>();
 }

@@ -11,7 +11,7 @@ public sealed class CodeOptions
     public const string Section = "Code";
 
     /// <summary>
-    /// Whether this silo runs scripts and notebooks. By default, it does so only on Linux, and only if it listens on loopback and has no
+    /// Whether this silo runs scripts and notebooks. By default, a silo runs them only if it is on Linux, listens on loopback and has no
     /// security configured.
     /// </summary>
     public bool? Enabled { get; set; }
@@ -23,14 +23,22 @@ public sealed class CodeOptions
     public IDictionary<string, CodeEnvironmentOptions> Environments { get; set; } =
         new Dictionary<string, CodeEnvironmentOptions>();
 
-    /// <summary>The directory in which attempts get their folders; it must be outside the data folder. Default: the system's temporary directory.</summary>
+    /// <summary>
+    /// The directory in which a working folder is created for each attempt to run a script or notebook. The directory must be outside the
+    /// silo's data folder. Default: the system's temporary directory.
+    /// </summary>
     public string? WorkDirectory { get; set; }
 
-    /// <summary>The time limit of an attempt in seconds; a task can set a lower one. Default 604,800 (7 days).</summary>
+    /// <summary>
+    /// The time limit in seconds for one attempt to run a script or notebook. A task can set a lower time limit. Default 604,800 (7 days).
+    /// </summary>
     [Range(1, 4_000_000)]
     public int MaxSeconds { get; set; } = 604_800;
 
-    /// <summary>The memory limit of each worker with its child processes; a task can set a lower one. Default: <c>Workers:MemoryLimitBytes</c>.</summary>
+    /// <summary>
+    /// The memory limit in bytes for each worker, including its child processes. A task can set a lower memory limit. Default:
+    /// <c>Workers:MemoryLimitBytes</c>.
+    /// </summary>
     [Range(1, double.PositiveInfinity)]
     public long? MaxMemoryBytes { get; set; }
 
@@ -42,13 +50,16 @@ public sealed class CodeOptions
     [Range(1, double.PositiveInfinity)]
     public long MaxDiskBytes { get; set; } = 20L << 30;
 
-    /// <summary>The maximum number of files in the output folder, and in the checkpoint folder. Default 2,000.</summary>
+    /// <summary>
+    /// The maximum number of files that a script or notebook may write to its output folder. The checkpoint folder may hold the same number
+    /// of files. Default 2,000.
+    /// </summary>
     [Range(1, 10_000)]
     public int MaxFiles { get; set; } = 2_000;
 
     /// <summary>
-    /// Maximum bytes of an attempt's standard output and error that are kept in full. Of any further output, only the end is kept. Default
-    /// 16 MiB.
+    /// Maximum bytes of an attempt's standard output and error that are kept in full. If the output exceeds the limit, only the last part
+    /// of the excess is kept. Default 16 MiB.
     /// </summary>
     [Range(1_024, 1 << 30)]
     public int MaxLogBytes { get; set; } = 16 << 20;

@@ -15,21 +15,23 @@ public sealed class HistoryOptions
     public bool Enabled { get; set; } = true;
 
     /// <summary>
-    /// How often a silo samples and stores its metrics. A crash loses the metrics of up to one such period. Default 15 s.
+    /// How often a silo samples and stores its metrics. If a silo crashes, the metrics since its last sample are lost. Default 15 s.
     /// </summary>
     [Range(0.1, 60)]
     public TimeSpan SamplePeriod { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Maximum number of models with a history; the same limit applies separately to silos and to projects. At the limit, a new model, silo
-    /// or project replaces one that has been idle for a day; if there is none, the new one is not recorded. Default 1,000.
+    /// Maximum number of models, of silos and of projects whose metrics are recorded. For example, a value of 1,000 allows 1,000 models,
+    /// 1,000 silos and 1,000 projects. When the limit for models is reached, a new model replaces the history of a model that has been idle
+    /// for a day. If no model has been idle for a day, the new model's metrics are not recorded. New silos and projects replace idle ones
+    /// in the same way as models do. Default 1,000.
     /// </summary>
     [Range(1, 100_000)]
     public int MaxSubjects { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum inputs per monitored model version whose drift and missing values are recorded. The same limit applies separately to
-    /// outputs. Default 200.
+    /// Maximum number of inputs, and of outputs, for which a model version's drift and missing values are recorded. For example, a value of
+    /// 200 records the first 200 inputs and the first 200 outputs. Default 200.
     /// </summary>
     [Range(1, 10_000)]
     public int MaxInputs { get; set; } = 200;

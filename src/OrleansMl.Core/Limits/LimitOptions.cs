@@ -13,75 +13,84 @@ public sealed class LimitOptions : ICheckedOptions
     public const string Section = "Limits";
 
     /// <summary>
-    /// Each limit is divided among the silos. This option sets how often a silo renews its share, in seconds. A smaller value adapts the
-    /// shares to the load faster. 0.1 to 60.
+    /// Interval in seconds at which a silo renews its share of each cluster-wide rate limit or quota. With a shorter interval, the silos'
+    /// shares adapt faster to changes in load. The value must be from 0.1 to 60.
     /// </summary>
     /// <value>The default is 1.</value>
     [Range(0.1, 60)]
     public double RenewSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds after which a silo's share of a limit expires unless the silo renews it. An unused share is also returned after this time.
-    /// After this time, a silo that cannot renew rejects the caller's requests with 503, and a failed silo's share is released. 1 to 300,
-    /// and at least three times <c>Limits:RenewSeconds</c>.
+    /// Seconds after which a silo's share of a limit expires unless the silo renews it. A silo gives up a share that it has not used for
+    /// the same number of seconds. If a silo cannot renew its share before it expires, the silo rejects the affected caller's requests with
+    /// HTTP 503. The share of a failed silo becomes available to other silos when it expires. The value must be from 1 to 300, and at least
+    /// three times <c>Limits:RenewSeconds</c>.
     /// </summary>
     /// <value>The default is 10: longer than a failover.</value>
     [Range(1, 300)]
     public double LeaseSeconds { get; set; } = 10;
 
-    /// <summary>Seconds between writes of the usage counters; a silo that fails loses at most this interval's counts. 1 to 600.</summary>
+    /// <summary>
+    /// Interval in seconds at which a silo saves its usage counters. If a silo fails, the usage that it counted since its last save is
+    /// lost. The value must be from 1 to 600.
+    /// </summary>
     /// <value>The default is 10.</value>
     [Range(1, 600)]
     public double FlushSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Maximum seconds that a request waits while its silo reserves part of the caller's rate limit or quota. After this time, the request
-    /// fails with 503. 0.1 to 25.
+    /// Maximum seconds that a request waits while its silo reserves part of the caller's rate limit or quota. If the reservation takes
+    /// longer, the request fails with HTTP 503. The value must be from 0.1 to 25.
     /// </summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 25)]
     public double WaitSeconds { get; set; } = 3;
 
     /// <summary>
-    /// Requests per second, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// Default limit on each caller's requests per second. The default applies to callers who authenticate with a JWT, and to API keys that
+    /// have no limits of their own. 0 means no limit.
     /// </summary>
     /// <value>The default is 0.</value>
     public double DefaultRequestsPerSecond { get; set; }
 
     /// <summary>
-    /// Rows per second, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// Default limit on the rows per second that each caller may send. The default applies to callers who authenticate with a JWT, and to
+    /// API keys that have no limits of their own. 0 means no limit.
     /// </summary>
     /// <value>The default is 0.</value>
     public double DefaultRowsPerSecond { get; set; }
 
     /// <summary>
-    /// Request body bytes per second, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no
-    /// limit.
+    /// Default limit on the bytes per second that each caller may send in request bodies. The default applies to callers who authenticate
+    /// with a JWT, and to API keys that have no limits of their own. 0 means no limit.
     /// </summary>
     /// <value>The default is 0.</value>
     public double DefaultBytesPerSecond { get; set; }
 
     /// <summary>
-    /// Concurrent requests, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// Default limit on each caller's concurrent requests. The default applies to callers who authenticate with a JWT, and to API keys that
+    /// have no limits of their own. 0 means no limit.
     /// </summary>
     /// <value>The default is 0.</value>
     public int DefaultConcurrentRequests { get; set; }
 
     /// <summary>
-    /// Requests per day, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// Default quota of requests per day for each caller. The default applies to callers who authenticate with a JWT, and to API keys that
+    /// have no limits of their own. 0 means no limit.
     /// </summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerDay { get; set; }
 
     /// <summary>
-    /// Requests per month, for each caller. Applies to JWT callers, and to API keys that have no limits of their own. 0 means no limit.
+    /// Default quota of requests per month for each caller. The default applies to callers who authenticate with a JWT, and to API keys
+    /// that have no limits of their own. 0 means no limit.
     /// </summary>
     /// <value>The default is 0.</value>
     public long DefaultRequestsPerMonth { get; set; }
 
     /// <summary>
-    /// Requests per second that one IP address may send to each silo without a valid key, with a burst of ten seconds' worth. Protects
-    /// against key guessing and log flooding. 0 means no limit.
+    /// Requests per second that one IP address may send to each silo without a valid key. An address may use up to ten seconds of its
+    /// allowance in one burst. The limit protects against key guessing and log flooding. 0 means no limit.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(0, 1e6)]
@@ -89,22 +98,24 @@ public sealed class LimitOptions : ICheckedOptions
 
     /// <summary>
     /// Whether <c>Limits:AnonymousRequestsPerSecond</c> and the per-device and per-network rate limits of federated learning also apply to
-    /// loopback callers. Enable this option behind a proxy on the same machine.
+    /// loopback callers. Enable this option if a proxy runs on the same machine, because all proxied requests then arrive from a loopback
+    /// address.
     /// </summary>
     /// <value>The default is false.</value>
     public bool LimitLoopback { get; set; }
 
     /// <summary>
-    /// Maximum IP addresses that a silo tracks for <c>Limits:AnonymousRequestsPerSecond</c>, 100 to 1,000,000; further addresses share one
-    /// limit.
+    /// Maximum IP addresses that a silo tracks for <c>Limits:AnonymousRequestsPerSecond</c>, from 100 to 1,000,000. All addresses beyond
+    /// this number share a single rate limit.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]
     public int MaxAddresses { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum JWT callers to which a silo applies the <c>Default…</c> limits individually. Each takes about 500 bytes of memory until the
-    /// silo stops. Further callers share one limit per issuer. 100 to 1,000,000.
+    /// Maximum number of JWT-authenticated callers for whom a silo tracks the default rate limits and quotas individually. Each tracked
+    /// caller uses about 500 bytes of memory until the silo stops. Callers beyond this number share one set of limits with the other
+    /// untracked callers of the same token issuer. The value must be from 100 to 1,000,000.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]

@@ -12,40 +12,47 @@ public sealed class ClusterTokenOptions
     public const string Section = "ClusterTokens";
 
     /// <summary>
-    /// Whether calls through Orleans need a token. <c>Check</c> requires one, except for calls from other silos; <c>Off</c> does not.
-    /// <c>Auto</c> means <c>Check</c>, except on a loopback silo with no security configured. To go from <c>Off</c> to <c>Check</c> without
-    /// an outage, first restart all silos with <c>Prove</c>, which makes silos identify themselves but checks nothing.
+    /// Whether calls through Orleans need a token. With <c>Check</c>, every call needs a token unless it comes from another silo. With
+    /// <c>Off</c>, no call needs a token. <c>Auto</c> behaves like <c>Check</c>, unless the silo listens on loopback and has no security
+    /// configured. With <c>Prove</c>, silos identify themselves to each other, but no call is checked. To switch from <c>Off</c> to
+    /// <c>Check</c> without an outage, first restart all silos with <c>Prove</c>.
     /// </summary>
     /// <value>The default is Auto.</value>
     public GrainCallCheck GrainCalls { get; set; } = GrainCallCheck.Auto;
 
-    /// <summary>Maximum and default token lifetime in seconds, which limits how long a stolen token can be used. 30 to 3,600.</summary>
+    /// <summary>
+    /// Lifetime of a token in seconds, unless the client requests a shorter one. The lifetime limits how long a stolen token can be used.
+    /// The value must be from 30 to 3,600.
+    /// </summary>
     /// <value>The default is 600.</value>
     [Range(30, 3_600)]
     public double LifetimeSeconds { get; set; } = 600;
 
-    /// <summary>Seconds by which the clocks of two silos may differ. 0 to 60.</summary>
+    /// <summary>Seconds by which the clocks of two silos may differ. The value must be from 0 to 60.</summary>
     /// <value>The default is 5.</value>
     [Range(0, 60)]
     public double ClockSkewSeconds { get; set; } = 5;
 
     /// <summary>
-    /// Seconds between reloads of the signing keys from the database. A new key starts signing after three intervals, when every silo has
-    /// it. 1 to 600.
+    /// Seconds between reloads of the signing keys from the database. A new key is first used for signing after three reload intervals, so
+    /// that every silo has loaded the key by then. The value must be from 1 to 600.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(1, 600)]
     public double RefreshSeconds { get; set; } = 20;
 
     /// <summary>
-    /// Days between automatic key rotations; the old key is accepted until its last token expires. With 0, keys are only rotated manually.
-    /// At most 3,650.
+    /// Days between automatic rotations of the signing key. After a rotation, tokens signed with the old key stay valid until they expire.
+    /// With 0, keys are only rotated manually. The value must be at most 3,650.
     /// </summary>
     /// <value>The default is 30.</value>
     [Range(0, 3_650)]
     public double RotationDays { get; set; } = 30;
 
-    /// <summary>Maximum verified tokens that a silo caches to skip signature checks, about 1 kB each. 1 to 100,000.</summary>
+    /// <summary>
+    /// Maximum number of verified tokens that a silo caches, so that their signatures need not be checked again. Each cached token uses
+    /// about 1 kB. The value must be from 1 to 100,000.
+    /// </summary>
     /// <value>The default is 4,096.</value>
     [Range(1, 100_000)]
     public int CachedTokens { get; set; } = 4096;

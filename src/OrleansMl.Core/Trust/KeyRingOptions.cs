@@ -10,28 +10,32 @@ public sealed class KeyRingOptions : ICheckedOptions
     public const string Section = "KeyRing";
 
     /// <summary>
-    /// Seconds between a silo's reloads of the API keys. Changes are also pushed to silos, so this value only limits the delay for a silo
-    /// that missed a push. 0.1 to 600.
+    /// Seconds between a silo's reloads of the API keys. Key changes are normally pushed to all silos at once, so the interval matters only
+    /// for a silo that missed a change. The value must be from 0.1 to 600.
     /// </summary>
     /// <value>The default is 10.</value>
     [Range(0.1, 600)]
     public double RefreshSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which a silo keeps using its cached API keys while it cannot reload them. After this time, the silo responds with 503
-    /// instead of trusting a cached key that may have been revoked. 1 to 3,600, and more than <c>KeyRing:RefreshSeconds</c>.
+    /// Seconds for which a silo keeps using its cached API keys while it cannot reload them. Once the cached keys are older than this
+    /// limit, the silo responds with HTTP 503, because a cached key may have been revoked. The value must be from 1 to 3,600, and more than
+    /// <c>KeyRing:RefreshSeconds</c>.
     /// </summary>
     /// <value>The default is 60: longer than a failover.</value>
     [Range(1, 3_600)]
     public double StaleSeconds { get; set; } = 60;
 
-    /// <summary>Seconds that a request to change an API key waits for all silos to confirm the change. 0.1 to 10.</summary>
+    /// <summary>
+    /// Seconds that a request to change an API key waits for all silos to confirm the change. The value must be from 0.1 to 10.
+    /// </summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 10)]
     public double ConfirmSeconds { get; set; } = 3;
 
     /// <summary>
-    /// Maximum number of API keys, not counting revoked keys. The cluster also keeps a record of up to this many revoked keys. 1 to 10,000.
+    /// Maximum number of API keys, not counting revoked keys. Revoked keys have their own limit of the same size: with a value of 1,000,
+    /// the cluster also remembers up to 1,000 revoked keys. The value must be from 1 to 10,000.
     /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 10_000)]

@@ -17,62 +17,65 @@ public sealed class OnnxEngineOptions : ICheckedOptions
 
     /// <summary>
     /// Threads that compute one operation of a model, including the calling thread. With a value above 1, every loaded model version starts
-    /// its own threads, which compete with each other and with the silo. Default 1, which uses only the calling thread.
+    /// its own threads, which compete for CPU time with other versions and with the silo. Default 1, which uses only the calling thread.
     /// </summary>
     [Range(1, 256)]
     public int IntraOpThreads { get; set; } = 1;
 
     /// <summary>
-    /// Ignored; accepted for compatibility with earlier releases. A model's operations always run in sequence. To use several threads per
-    /// prediction, set <c>Onnx:IntraOpThreads</c>.
+    /// This option is ignored, and is accepted only for compatibility with earlier releases. A model's operations always run in sequence.
+    /// To use several threads per prediction, set <c>Onnx:IntraOpThreads</c>.
     /// </summary>
     public int InterOpThreads { get; set; } = 1;
 
     /// <summary>
-    /// Whether the threads of <c>Onnx:IntraOpThreads</c> spin (busy-wait) when idle. Spinning saves microseconds of latency and triples CPU
+    /// Whether the threads of <c>Onnx:IntraOpThreads</c> spin (busy-wait) when idle. Spinning saves microseconds of latency but triples CPU
     /// usage. Default false.
     /// </summary>
     public bool AllowSpinning { get; set; }
 
     /// <summary>
-    /// Whether each loaded model version keeps freed memory for reuse (an arena). This is faster for large activations, but each version
-    /// retains the memory of its largest call. Default false.
+    /// Whether each loaded model version keeps freed memory for reuse (an arena). Reusing memory speeds up models with large activations,
+    /// but each version retains the memory of its largest call. Default false.
     /// </summary>
     public bool UseMemoryArena { get; set; }
 
     /// <summary>
-    /// Whether each loaded model version preallocates one block of memory for all activations of an input shape. This helps only with
-    /// <c>Onnx:UseMemoryArena</c> and when shapes repeat. Default false.
+    /// Whether each loaded model version preallocates one block of memory for all activations of an input shape. Preallocation helps only
+    /// if <c>Onnx:UseMemoryArena</c> is enabled and calls repeat the same input shapes. Default false.
     /// </summary>
     public bool UseMemoryPattern { get; set; }
 
-    /// <summary>Largest model file, in bytes. Default 2 GiB − 1, the format's own limit without external data.</summary>
+    /// <summary>
+    /// Maximum size of a model file, in bytes. Default 2 GiB − 1, which is the largest size that ONNX allows for a model stored in a single
+    /// file.
+    /// </summary>
     [Range(1, int.MaxValue)]
     public long MaxModelBytes { get; set; } = int.MaxValue;
 
     /// <summary>
-    /// Timeout for loading a model, and separately for its warm-up. A model that takes longer is rejected, so that it cannot block loading
-    /// indefinitely. Default 60 s.
+    /// Timeout for loading a model. The model's warm-up gets its own timeout of the same length. A model that exceeds either timeout is
+    /// rejected, so that it cannot block loading indefinitely. Default 60 s.
     /// </summary>
     [Range(0, 3_600, Above = true)]
     public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// A call that is expected to take less than this time may run directly on the caller's thread. The estimate is the call's row count
-    /// times the measured duration of a one-row call. A larger value lets slow models and large batches block the thread pool. Default 0.5
-    /// ms.
+    /// Expected duration below which a model call may run directly on the caller's thread. A call's expected duration is its number of rows
+    /// multiplied by the measured duration of a one-row call. A higher threshold lets slow models and large batches block the thread pool.
+    /// Default 0.5 ms.
     /// </summary>
     [Range(0, 0.01)]
     public TimeSpan InlineThreshold { get; set; } = TimeSpan.FromMilliseconds(0.5);
 
     /// <summary>
-    /// Number of calls that are timed after a model's warm-up. Their median is the measured duration that <c>Onnx:InlineThreshold</c> uses.
-    /// Default 5.
+    /// Number of calls that are timed after a model's warm-up. The median duration of the timed calls is used to predict whether a later
+    /// call will finish within <c>Onnx:InlineThreshold</c>. Default 5.
     /// </summary>
     [Range(1, 1_000)]
     public int TimedCalls { get; set; } = 5;
 
-    /// <summary>Maximum size in bytes of an output tensor that is copied out of a call. Default 256 MiB.</summary>
+    /// <summary>Maximum size in bytes of an output tensor that a model call may return. Default 256 MiB.</summary>
     [Range(1, int.MaxValue)]
     public long MaxOutputBytes { get; set; } = 256L * 1024 * 1024;
 

@@ -2,7 +2,10 @@ using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Gateway.Trust;
 
-/// <summary>How long the audit log is kept. Use the same value on all silos, because the shortest retention applies.</summary>
+/// <summary>
+/// How long the audit log is kept. Use the same retention on all silos, because the silo with the shortest retention deletes entries for
+/// the whole cluster.
+/// </summary>
 public sealed class AuditOptions : ICheckedOptions
 {
     /// <summary>The section's name.</summary>

@@ -16,12 +16,12 @@ public sealed class ClusterTlsOptions
     /// <summary>The private key file, in PEM format. By default, the key is read from the <c>Certificate</c> file.</summary>
     public string? Key { get; set; }
 
-    /// <summary>Password of the PFX or of the PEM key. Default: none.</summary>
+    /// <summary>The password of the PFX file or PEM key. Default: none.</summary>
     public string? Password { get; set; }
 
     /// <summary>
-    /// The cluster's CA certificate file, in PEM format. The file may hold several certificates during a rotation. Required if
-    /// <c>Certificate</c> is set.
+    /// The cluster's CA certificate file, in PEM format. The file may hold several certificates while the CA certificate is being rotated.
+    /// The file is required if <c>Certificate</c> is set.
     /// </summary>
     public string? Authority { get; set; }
 

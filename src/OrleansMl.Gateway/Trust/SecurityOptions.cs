@@ -13,10 +13,11 @@ public sealed class SecurityOptions : ICheckedOptions
     public const string Section = "Security";
 
     /// <summary>
-    /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each; the keys themselves are never stored in the configuration. A
-    /// digest may be preceded by a name that identifies the caller in histories (<c>ci:9f86…</c>) and followed by roles
-    /// (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. With no keys and no <c>Security:Jwt:Issuers</c>,
-    /// only loopback calls are accepted, and a silo configured to listen on another address does not start.
+    /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each. The API keys themselves are never stored in the configuration.
+    /// To name the caller in change histories, put a name before the digest (<c>ci:9f86…</c>). To give the key roles, append them to the
+    /// digest (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. If neither API keys nor
+    /// <c>Security:Jwt:Issuers</c> are configured, the silo accepts only calls from the same machine (loopback). A silo without any
+    /// authentication does not start if it is configured to listen on a non-loopback address.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> ApiKeys { get; set; } = [];

@@ -12,7 +12,10 @@ public sealed class TlsOptions
     /// <summary>The private key file, in PEM format. By default, the key is read from the <c>Certificate</c> file.</summary>
     public string? Key { get; set; }
 
-    /// <summary>Password of the PFX or PEM key; prefer an environment variable to a file. Default: none.</summary>
+    /// <summary>
+    /// The password of the PFX file or PEM key. Prefer setting the password in an environment variable instead of the configuration file.
+    /// Default: none.
+    /// </summary>
     public string? Password { get; set; }
 
     /// <summary>

@@ -8,13 +8,13 @@ public sealed class DatasetOptions
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Datasets";
 
-    /// <summary>Maximum versions per dataset; each adds about 300 bytes to the dataset's stored record. Default 1,000.</summary>
+    /// <summary>Maximum versions per dataset. Each version adds about 300 bytes to the dataset's stored record. Default 1,000.</summary>
     [Range(1, 10_000)]
     public int VersionLimit { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum runs and model versions that may reference one dataset, across all its versions; each adds about 60 bytes to the dataset's
-    /// stored record. Default 50,000.
+    /// Maximum runs and model versions that may reference one dataset, across all its versions. Each reference adds about 60 bytes to the
+    /// dataset's stored record. Default 50,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int HoldLimit { get; set; } = 50_000;
@@ -26,15 +26,16 @@ public sealed class DatasetOptions
     public int RecentCommands { get; set; } = 200;
 
     /// <summary>
-    /// Maximum bytes of a dataset version's manifest (schema, list of shards and statistics) as JSON. The manifest is sent between silos.
-    /// Default 2 MiB.
+    /// Maximum bytes of a dataset version's manifest (schema, list of shards and statistics) as JSON. The size is limited because the
+    /// manifest is sent between silos. Default 2 MiB.
     /// </summary>
     [Range(1 << 10, 3 << 20)]
     public int MaxManifestBytes { get; set; } = 2 << 20;
 
     /// <summary>
-    /// Maximum chunks, across all files, of an import that a .NET client uploads through Orleans instead of HTTP. A chunk has at most 2 MiB
-    /// and adds about 140 bytes to the stored record of the import task. Default 4,096, which allows 8 GiB.
+    /// Maximum number of chunks in a dataset import that a .NET client uploads through Orleans instead of HTTP. The chunks of all files in
+    /// the import count towards the limit. A chunk has at most 2 MiB and adds about 140 bytes to the stored record of the import task.
+    /// Default 4,096, which allows 8 GiB.
     /// </summary>
     [Range(1, 8_192)]
     public int MaxImportChunks { get; set; } = 4_096;

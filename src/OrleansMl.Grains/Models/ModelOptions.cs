@@ -12,8 +12,8 @@ public sealed class ModelOptions
     public const string Section = "OrleansMl:Models";
 
     /// <summary>
-    /// Number of alias changes kept in a model's history; older changes are dropped. Each adds about 200 bytes to the model's stored
-    /// record. Default 1,000.
+    /// Number of alias changes kept in a model's history; older changes are dropped. Each alias change adds about 200 bytes to the model's
+    /// stored record. Default 1,000.
     /// </summary>
     [Range(1, 1_000)]
     public int HistoryLimit { get; set; } = 1_000;
@@ -28,7 +28,10 @@ public sealed class ModelOptions
     [Range(16, 100_000)]
     public int RecentCommands { get; set; } = 1_000;
 
-    /// <summary>Maximum bytes of a version's record as JSON: signature, lineage with its YAML, class labels and scores. Default 3 MiB.</summary>
+    /// <summary>
+    /// Maximum size in bytes of a model version's metadata as JSON. The metadata consists of the signature, the lineage (including the
+    /// training YAML), the class labels and the scores. Default 3 MiB.
+    /// </summary>
     [Range(1 << 10, 3 << 20)]
     public int MaxVersionBytes { get; set; } = 3 << 20;
 }

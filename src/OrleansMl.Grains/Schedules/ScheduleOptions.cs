@@ -13,15 +13,15 @@ public sealed class ScheduleOptions
     public const string Section = "OrleansMl:Schedules";
 
     /// <summary>
-    /// Maximum schedules in the cluster, which bounds how many can fire at once; further ones are rejected. Schedules that are created at
-    /// the same moment may exceed the limit slightly. Default 1,000.
+    /// Maximum number of schedules in the cluster. The limit also bounds how many schedules can fire at once. A request to create a
+    /// schedule beyond the limit is rejected. Schedules that are created at the same moment may exceed the limit slightly. Default 1,000.
     /// </summary>
     [Range(0, 1_000_000)]
     public int Limit { get; set; } = 1_000;
 
     /// <summary>
-    /// Minimum interval between firings of a schedule. Must be at least one minute, the period of the Orleans reminders (durable timers)
-    /// that schedules use. Default 1 minute.
+    /// Minimum interval between firings of a schedule. The interval must be at least one minute, because schedules are driven by Orleans
+    /// reminders (durable timers) that tick once a minute. Default 1 minute.
     /// </summary>
     [Range(60, 31_622_400)]
     public TimeSpan MinInterval { get; set; } = TimeSpan.FromMinutes(1);

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Grains.Training;
 
 /// <summary>
-/// How often the progress of a training run is saved, and limits on each run's attempts, configuration size and watchers (clients that
-/// follow its progress).
+/// How often the progress of a training run is saved. This section also limits each run's attempts, its configuration size and its watchers
+/// (clients that follow its progress).
 /// </summary>
 public sealed class TrainingRunOptions
 {
@@ -12,15 +12,15 @@ public sealed class TrainingRunOptions
     public const string Section = "OrleansMl:TrainingRuns";
 
     /// <summary>
-    /// Interval at which a run's routine progress is saved. Watchers receive progress immediately, but unsaved progress is lost if the silo
-    /// fails. Default 5 s.
+    /// Interval at which a run's routine progress is saved. Clients that watch the run receive progress immediately, but unsaved progress
+    /// is lost if the silo fails. Default 5 s.
     /// </summary>
     [Range(0, 3_600)]
     public TimeSpan ProgressWritePeriod { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Maximum attempts that a run may lose to silo shutdowns or failures. Lost attempts do not count towards the run's
-    /// <c>max_attempts</c>. Default 1,000.
+    /// Maximum number of times that a run may be interrupted by a silo shutdown or failure. Attempts that are interrupted by a silo
+    /// shutdown or failure do not count towards the run's <c>max_attempts</c>. Default 1,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int MaxLostAttempts { get; set; } = 1_000;
@@ -35,11 +35,14 @@ public sealed class TrainingRunOptions
     [Range(1 << 10, 1 << 20)]
     public int MaxConfigLength { get; set; } = 256 << 10;
 
-    /// <summary>Maximum concurrent watchers per run. Default 256.</summary>
+    /// <summary>Maximum number of clients that may watch one run's progress at the same time. Default 256.</summary>
     [Range(1, 100_000)]
     public int WatcherLimit { get; set; } = 256;
 
-    /// <summary>Events buffered for a slow watcher; older events are dropped, never the newest. Default 16.</summary>
+    /// <summary>
+    /// Number of progress events that are buffered for a slow client that watches a run. When the buffer is full, the oldest events are
+    /// dropped. Default 16.
+    /// </summary>
     [Range(1, 1_000)]
     public int WatchBuffer { get; set; } = 16;
 

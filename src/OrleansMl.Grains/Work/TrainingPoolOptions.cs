@@ -4,8 +4,8 @@ using OrleansMl.Grains.Training;
 namespace OrleansMl.Grains.Work;
 
 /// <summary>
-/// How the cluster queues training runs and other tasks, and assigns them to compute slots. An assignment is a lease, which the slot's silo
-/// must keep renewing.
+/// How the cluster queues training runs and other tasks, and assigns them to compute slots. A task holds its slot under a lease, which
+/// expires unless the silo that owns the slot keeps renewing it.
 /// </summary>
 public sealed class TrainingPoolOptions
 {
@@ -26,8 +26,8 @@ public sealed class TrainingPoolOptions
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Grace period for a newly assigned task. During this period, the task keeps its slot even if the silo reports the slot as idle. The
-    /// silo may have sent the idle report just before the task started. Default 8 s.
+    /// Grace period during which a newly assigned task keeps its compute slot, even if the silo reports the slot as idle. The grace period
+    /// is needed because a silo may report a slot as idle just before the task starts. Default 8 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan IdleGrace { get; set; } = TimeSpan.FromSeconds(8);

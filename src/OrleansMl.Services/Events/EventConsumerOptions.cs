@@ -19,8 +19,8 @@ public sealed class EventConsumerOptions : ICheckedOptions
     public TimeSpan RenewPeriod { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Time after which a silo loses its partitions unless it renews their leases. If a silo is killed, the events in its partitions are
-    /// delayed this long. Default 10 s.
+    /// Time after which a silo loses its partitions unless it renews their leases. If a silo is killed, the events in its partitions wait
+    /// until its leases expire. Default 10 s.
     /// </summary>
     [Range(0, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
@@ -43,7 +43,9 @@ public sealed class EventConsumerOptions : ICheckedOptions
     [Range(0, 3_600)]
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Polling interval for events whose notification was missed. Default 5 s.</summary>
+    /// <summary>
+    /// Interval at which a silo polls for new events, in case it missed the notification that announced them. Default 5 s.
+    /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan PollPeriod { get; set; } = TimeSpan.FromSeconds(5);
 

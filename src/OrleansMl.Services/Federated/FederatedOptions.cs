@@ -14,50 +14,59 @@ public sealed class FederatedOptions : ICheckedOptions
     /// <summary>The configuration's section.</summary>
     public const string Section = "OrleansMl:Federated";
 
-    /// <summary>Maximum bytes of an update stored inline in the database; a larger update is stored as an artifact file. Default 64 KiB.</summary>
+    /// <summary>
+    /// Maximum size in bytes of a device's model update that is stored directly in the database. A larger update is stored as a file in the
+    /// artifact store. Default 64 KiB.
+    /// </summary>
     [Range(0, 16 << 20)]
     public int InlineBytes { get; set; } = 64 << 10;
 
     /// <summary>
-    /// Bytes of updates that a silo buffers in memory until they are summed. An update that does not fit is reread from its file. Default
-    /// 64 MiB.
+    /// Size in bytes of the memory buffer in which a silo keeps model updates until they are aggregated. An update that does not fit in the
+    /// buffer is read back from its file when it is needed. Default 64 MiB.
     /// </summary>
     [Range(0, 1L << 40)]
     public long UpdateBufferBytes { get; set; } = 64 << 20;
 
-    /// <summary>Threads that check and sum updates. The default, 0, uses the number of cores minus one.</summary>
+    /// <summary>
+    /// Number of threads that validate and aggregate the model updates from devices. The default, 0, uses the number of cores minus one.
+    /// </summary>
     [Range(0, 1_024)]
     public int FoldingThreads { get; set; }
 
-    /// <summary>Maximum updates per silo waiting to be summed; further ones are rejected while the queue is full. Default 256.</summary>
+    /// <summary>
+    /// Maximum number of model updates that may wait on one silo to be aggregated. While the queue is full, new updates are rejected.
+    /// Default 256.
+    /// </summary>
     [Range(1, 1_000_000)]
     public int FoldingQueue { get; set; } = 256;
 
     /// <summary>
-    /// How long a silo holds a device's update while the database is unavailable. After this time, the device is asked to retry. Default 20
-    /// s.
+    /// How long a silo keeps trying to save a device's model update while the database is unavailable. When the timeout expires, the silo
+    /// asks the device to send the update again. Default 20 s.
     /// </summary>
     [Range(0.1, 600)]
     [EarlierName("CommitPatience")]
     public TimeSpan CommitTimeout { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Number of recent rounds whose accepted updates stay recorded in the database, so that a device that resends an update gets the
-    /// original response. Default 10.
+    /// Number of recent rounds for which the database keeps a record of every accepted update. The record lets a device that resends an
+    /// update receive the same response as the first time. Default 10.
     /// </summary>
     [Range(1, 10_000)]
     public int KeepRounds { get; set; } = 10;
 
     /// <summary>
-    /// Number of a job's most recent base weights (the weights from which a round starts) that stay in the artifact store. They are used
-    /// for downloads by slow devices and for computing deltas. Default 5.
+    /// Number of recent snapshots of the global model that a federated job keeps in the artifact store. Each successful round produces one
+    /// snapshot. Older snapshots are kept so that slow devices can still download them, and so that weight differences (deltas) can be
+    /// computed against them. Default 5.
     /// </summary>
     [Range(1, 1_000)]
     public int KeepBases { get; set; } = 5;
 
     /// <summary>
-    /// Number of devices whose updates one aggregator sums. A round has at most one aggregator per silo, and each aggregator needs memory
-    /// of twice the model's size. A larger value can save memory by using fewer aggregators. Default 500.
+    /// Number of devices per aggregator (the component that sums the devices' model updates). A round uses at most one aggregator per silo.
+    /// Each aggregator needs twice the model's size in memory. A larger value can save memory by using fewer aggregators. Default 500.
     /// </summary>
     [Range(1, 1_000_000)]
     public int ClientsPerLeaf { get; set; } = 500;
@@ -73,8 +82,8 @@ public sealed class FederatedOptions : ICheckedOptions
     public int MaxConfigLength { get; set; } = 256 << 10;
 
     /// <summary>
-    /// Maximum attempts, 5 s apart, at a long-running step of a round after a transient failure such as an unavailable store. If all
-    /// attempts fail, the round fails. Default 60.
+    /// Maximum number of times that a long-running step of a federated round is attempted. After a transient failure, such as a storage
+    /// outage, the step is retried in 5 s. If all attempts fail, the round fails. Default 60.
     /// </summary>
     [Range(1, 10_000)]
     [EarlierName("WorkTries")]
@@ -82,8 +91,8 @@ public sealed class FederatedOptions : ICheckedOptions
 
     /// <summary>
     /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies devices for <c>secure.mode: active</c>. If the key is
-    /// set, silos reject invalid signatures on arrival, so that a bad signature cannot make other devices abort the round. By default, only
-    /// devices verify signatures.
+    /// set, silos verify each device's signature on arrival and reject invalid ones. Rejecting an invalid signature early prevents it from
+    /// reaching other devices, which would abort the round. By default, silos do not verify the signatures, and only the devices do.
     /// </summary>
     public string DeviceAuthority { get; set; } = "";
 

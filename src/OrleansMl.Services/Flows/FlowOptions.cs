@@ -4,7 +4,7 @@ namespace OrleansMl.Services.Flows;
 
 /// <summary>
 /// The URLs to which flows (workflows) may send webhooks, and the secrets that sign them. <c>NotifyUrls</c> and <c>NotifySecret</c> apply
-/// to the project <c>default</c>; every other project has its own under <c>Projects</c>.
+/// to the project <c>default</c>; every other project has its own URLs and secret under <c>Projects</c>.
 /// </summary>
 public sealed class FlowOptions : ICheckedOptions
 {

@@ -12,8 +12,8 @@ public sealed class ReportOptions
     public bool Automatic { get; set; } = true;
 
     /// <summary>
-    /// Maximum model versions waiting for an automatic report. Beyond the limit, the oldest leave the queue and get a report only on
-    /// request. Default 100.
+    /// Maximum model versions waiting for an automatic report. When the queue is full, the versions that have waited longest are dropped
+    /// from it. A dropped version gets a report only on request. Default 100.
     /// </summary>
     [Range(1, 1_000)]
     public int QueueLimit { get; set; } = 100;
@@ -29,7 +29,9 @@ public sealed class ReportOptions
     [Range(1, int.MaxValue)]
     public int MaxAutomaticModelBytes { get; set; } = 256 << 20;
 
-    /// <summary>Maximum bytes of a report as JSON. A larger one is stored without its images and charts. Default 32 MiB.</summary>
+    /// <summary>
+    /// Maximum bytes of a report as JSON. A report that exceeds the limit is stored without its images and charts. Default 32 MiB.
+    /// </summary>
     [Range(1 << 10, 256 << 20)]
     public int MaxBytes { get; set; } = 32 << 20;
 }

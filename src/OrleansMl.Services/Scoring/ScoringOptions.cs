@@ -23,17 +23,26 @@ public sealed class ScoringOptions
     [Range(1, 1_000_000)]
     public int QueueLimit { get; set; } = 10_000;
 
-    /// <summary>Ignored; accepted for compatibility with 0.1.0. Use <c>Workers:SlotReportSeconds</c> instead.</summary>
+    /// <summary>
+    /// This option is ignored, and is accepted only for compatibility with release 0.1.0. Use <c>Workers:SlotReportSeconds</c> instead.
+    /// </summary>
     public TimeSpan HeartbeatPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Ignored; accepted for compatibility with 0.1.0. Use <c>OrleansMl:TrainingPool:LeaseExpiry</c> instead.</summary>
+    /// <summary>
+    /// This option is ignored, and is accepted only for compatibility with release 0.1.0. Use <c>OrleansMl:TrainingPool:LeaseExpiry</c>
+    /// instead.
+    /// </summary>
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Ignored; accepted for compatibility with 0.1.0. Use <c>OrleansMl:TrainingPool:ReconcilePeriod</c> instead.</summary>
+    /// <summary>
+    /// This option is ignored, and is accepted only for compatibility with release 0.1.0. Use <c>OrleansMl:TrainingPool:ReconcilePeriod</c>
+    /// instead.
+    /// </summary>
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Maximum attempts that may fail because a model or store is unavailable; attempts lost with their silo do not count. Default 5.
+    /// Maximum attempts that may fail because a model or store is unavailable. Attempts that are interrupted by a silo failure do not count
+    /// towards the limit. Default 5.
     /// </summary>
     [Range(1, 1_000)]
     public int MaxAttempts { get; set; } = 5;
@@ -43,8 +52,9 @@ public sealed class ScoringOptions
     public TimeSpan KeepResults { get; set; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// Maximum chunks per job. A chunk is the rows between two checkpoints (<c>chunk_rows</c>), and each chunk adds to the job's stored
-    /// record. A job with more than <c>MaxChunks</c> × <c>chunk_rows</c> rows to score is rejected. Default 5,000.
+    /// Maximum chunks per job. A job scores its rows in chunks of <c>chunk_rows</c> rows, and saves a checkpoint after each chunk. The
+    /// number of chunks is limited because each one enlarges the job's stored record. A job with more than <c>MaxChunks</c> ×
+    /// <c>chunk_rows</c> rows to score is rejected. Default 5,000.
     /// </summary>
     [Range(1, 100_000)]
     public int MaxChunks { get; set; } = 5_000;

@@ -20,15 +20,16 @@ public sealed class PredictorOptions : ICheckedOptions
     public int SessionLimit { get; set; } = 4_096;
 
     /// <summary>
-    /// Memory budget in bytes for all loaded model versions. Each version counts as its file size times <c>MemoryFactor</c>, plus
-    /// <c>SessionOverheadBytes</c>. If a new version does not fit, the least recently used is evicted first; a version larger than the
-    /// budget is rejected. Default 4 GiB.
+    /// Memory budget in bytes for all loaded model versions. A version's memory use is estimated as its file size times
+    /// <c>MemoryFactor</c>, plus <c>SessionOverheadBytes</c>. If a new version does not fit, the least recently used versions are evicted.
+    /// A version that is larger than the whole budget is rejected. Default 4 GiB.
     /// </summary>
     [Range(1 << 20, 1L << 50)]
     public long MaxSessionBytes { get; set; } = 4L << 30;
 
     /// <summary>
-    /// Estimated bytes of memory per byte of a version's ONNX file, allowing for a second, CPU-optimized copy of the weights. Default 2.
+    /// Factor by which the size of a model version's ONNX file is multiplied to estimate its memory use. The factor accounts for the
+    /// second, CPU-optimized copy of the weights that a loaded model keeps. Default 2.
     /// </summary>
     [Range(1, 100)]
     public double MemoryFactor { get; set; } = 2;
@@ -37,13 +38,17 @@ public sealed class PredictorOptions : ICheckedOptions
     [Range(0, 1L << 30)]
     public long SessionOverheadBytes { get; set; } = 256 << 10;
 
-    /// <summary>Threads, shared by all versions, for models too slow to run on the caller's thread. Default: the number of cores.</summary>
+    /// <summary>
+    /// Size of the thread pool that runs models that are too slow to run on the caller's thread. All loaded model versions share the pool.
+    /// Default: the number of cores.
+    /// </summary>
     [Range(1, 1_024)]
     public int Threads { get; set; } = Environment.ProcessorCount;
 
     /// <summary>
-    /// Number of in-flight calls from one silo to another at which the receiving silo counts as busy. When all silos that serve a model
-    /// version are busy, an additional silo loads the version. Default 32.
+    /// Number of pending prediction calls at which a silo counts as busy. A silo that forwards a call estimates the receiver's pending
+    /// calls as its own unfinished calls plus the queue length that the receiver last reported. When all silos that serve a model version
+    /// are busy, an additional silo loads the version. Default 32.
     /// </summary>
     [Range(1, 1_000_000)]
     public int CallsPerReplica { get; set; } = 32;
@@ -56,8 +61,8 @@ public sealed class PredictorOptions : ICheckedOptions
     public int ConcurrentLoads { get; set; } = 2;
 
     /// <summary>
-    /// Timeout for downloading a model version's file from the artifact store. After the timeout, waiting requests fail. The download
-    /// continues and blocks no other version. Default 10 min.
+    /// Timeout for downloading a model version's file from the artifact store. After the timeout, waiting requests fail. A download that
+    /// has timed out continues in the background, and does not delay the loading of other versions. Default 10 min.
     /// </summary>
     [Range(1, 86_400)]
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);

@@ -12,8 +12,8 @@ public sealed class WatchOptions
     public const string Section = "OrleansMl:Watch";
 
     /// <summary>
-    /// Maximum number of prediction calls that are waiting to be analyzed for monitoring. Further calls are served but not analyzed, and
-    /// are counted as dropped. Default 20,000.
+    /// Maximum number of prediction calls that are waiting to be analyzed for monitoring. When the queue is full, new calls still get their
+    /// predictions, but monitoring skips them and counts them as dropped. Default 20,000.
     /// </summary>
     [Range(1, 10_000_000)]
     public int QueuedCalls { get; set; } = 20_000;
@@ -34,8 +34,8 @@ public sealed class WatchOptions
     public TimeSpan ReportPeriod { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Interval at which predictions of models with quality monitoring are stored, to be matched with their true outcomes later. An outcome
-    /// that arrives earlier is held until its prediction is stored. Default 1 s.
+    /// Interval at which predictions of models with quality monitoring are stored, to be matched with their true outcomes later. If a true
+    /// outcome arrives before its prediction has been stored, the outcome is kept until the prediction is stored. Default 1 s.
     /// </summary>
     [Range(0.01, 3_600)]
     public TimeSpan PredictionPeriod { get; set; } = TimeSpan.FromSeconds(1);
@@ -48,15 +48,15 @@ public sealed class WatchOptions
     public TimeSpan ClosingGrace { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Maximum model versions monitored per silo; calls to further versions are not analyzed and are counted as dropped. Each version takes
-    /// about 10 KB, more with many inputs. Default 1,000.
+    /// Maximum number of model versions that one silo monitors. Calls to versions beyond the limit are not analyzed and are counted as
+    /// dropped. Each monitored version uses about 10 KB of memory, or more if the model has many inputs. Default 1,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int VersionLimit { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum time windows per model version that a silo buffers while it cannot deliver its reports. Beyond the limit, the oldest window
-    /// is lost. Default 8.
+    /// Maximum number of time windows of statistics that a silo buffers for each model version while it cannot deliver them. When the
+    /// buffer is full, the statistics of the oldest window are lost. Default 8.
     /// </summary>
     [Range(2, 1_000)]
     public int UnreportedWindows { get; set; } = 8;
@@ -68,7 +68,7 @@ public sealed class WatchOptions
     [Range(1, 100)]
     public int VersionsPerModel { get; set; } = 8;
 
-    /// <summary>Number of cleared alerts that are kept per model. Default 200.</summary>
+    /// <summary>Number of resolved (cleared) alerts that are kept per model. Default 200.</summary>
     [Range(0, 10_000)]
     public int ClearedAlerts { get; set; } = 200;
 }

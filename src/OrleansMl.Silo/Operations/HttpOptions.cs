@@ -5,8 +5,8 @@ using OrleansMl.Sockets;
 namespace OrleansMl.Silo.Operations;
 
 /// <summary>
-/// Timeouts and limits for connections to this silo's HTTP and gRPC ports. They apply before authentication and disconnect slow clients,
-/// which would otherwise tie up connections and memory.
+/// Timeouts and limits for connections to this silo's HTTP and gRPC ports. The limits apply before a caller is authenticated. The timeouts
+/// disconnect slow clients, which would otherwise tie up connections and memory.
 /// </summary>
 internal sealed class HttpOptions
 {
@@ -14,29 +14,29 @@ internal sealed class HttpOptions
     public const string Section = "Http";
 
     /// <summary>
-    /// Timeout in seconds for receiving a request's headers; the response is then 408 and the connection closes. Default 15, enough for a
-    /// slow network since headers fit in one packet.
+    /// Timeout in seconds for receiving a request's headers. When the timeout expires, the silo responds with HTTP 408 and closes the
+    /// connection. Default 15, which is enough even on a slow network because headers fit in one packet.
     /// </summary>
     [Range(0.1, 3_600)]
     public double HeaderTimeoutSeconds { get; set; } = 15;
 
     /// <summary>
-    /// Seconds for which an idle connection stays open. Default 130, slightly longer than the timeouts of clients and proxies, so that
-    /// they do not write to a closing connection.
+    /// Seconds for which an idle connection stays open. Default 130, which is slightly longer than the idle timeouts of clients and
+    /// proxies. Clients therefore close idle connections first, and do not send requests on a connection that the silo is closing.
     /// </summary>
     [Range(0.1, 86_400)]
     public double KeepAliveSeconds { get; set; } = 130;
 
     /// <summary>
-    /// Minimum average rate in bytes per second at which a client must send a request body; 0 disables the check. A slower client gets 408
-    /// and is disconnected. gRPC streams are exempt, since they may be idle. Default 240.
+    /// Minimum average rate in bytes per second at which a client must send a request body; 0 disables the check. A client that sends more
+    /// slowly gets HTTP 408 and is disconnected. The minimum rate does not apply to gRPC streams, since they may be idle. Default 240.
     /// </summary>
     [Range(0, 1e9)]
     public double MinRequestBytesPerSecond { get; set; } = 240;
 
     /// <summary>
     /// Minimum rate in bytes per second at which a client must read a response; 0 disables the check. A slower client is disconnected. The
-    /// default of 240 allows an hour per megabyte, so raise the value if clients are known to be fast.
+    /// default of 240 lets a client take about an hour to read one megabyte, so raise the value if your clients are fast.
     /// </summary>
     [Range(0, 1e9)]
     public double MinResponseBytesPerSecond { get; set; } = 240;
@@ -47,7 +47,8 @@ internal sealed class HttpOptions
     public double GraceSeconds { get; set; } = 5;
 
     /// <summary>
-    /// Maximum concurrent connections; further ones are closed immediately. Each costs about 10 KB and a file handle. Default 10,000.
+    /// Maximum concurrent connections; further connections are closed immediately. Each connection uses about 10 KB of memory and one file
+    /// handle. Default 10,000.
     /// </summary>
     [Range(1, 1e6)]
     public int MaxConnections { get; set; } = 10_000;
@@ -65,10 +66,11 @@ internal sealed class HttpOptions
     public int MaxStreamsPerConnection { get; set; } = 100;
 
     /// <summary>
-    /// Number of threads that poll HTTP connections without TLS, at most 64; Linux only. These threads also handle fast predictions
-    /// themselves (bodies up to 256 KiB, models up to 0.5 ms), because a thread switch costs more than running a small model. 0 uses
-    /// ASP.NET Core's standard sockets, as TLS and gRPC always do. Default: one per core, at most 16; silos of one cluster on the same
-    /// machine divide the cores among them.
+    /// Number of threads that poll plain HTTP (non-TLS) connections, at most 64. The option applies only on Linux. The polling threads also
+    /// compute fast predictions, because switching to another thread costs more than running a small model. A prediction counts as fast if
+    /// the request body is at most 256 KiB and the model takes at most 0.5 ms. With a value of 0, the silo uses ASP.NET Core's standard
+    /// sockets instead. TLS and gRPC connections always use the standard sockets. Default: one thread per core, at most 16. If several
+    /// silos of a cluster run on the same machine, each silo counts only its share of the cores.
     /// </summary>
     [Range(0, EpollSettings.MaxThreads)]
     public int? SocketThreads { get; set; }

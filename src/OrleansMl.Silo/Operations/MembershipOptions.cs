@@ -21,8 +21,8 @@ internal sealed class MembershipOptions : ICheckedOptions
     public int MissedProbes { get; set; } = 3;
 
     /// <summary>
-    /// Number of silos that must suspect a silo before that silo is declared dead; in a small cluster, Orleans requires at most half of the
-    /// live silos. Default 2, so that one silo with a faulty network cannot evict the others.
+    /// Number of silos that must suspect a silo before that silo is declared dead. In a small cluster, Orleans lowers the required number
+    /// to half of the live silos. Default 2, so that one silo with a faulty network cannot evict the others.
     /// </summary>
     public int VotesForDeath { get; set; } = 2;
 
@@ -31,20 +31,22 @@ internal sealed class MembershipOptions : ICheckedOptions
     public int ProbedSilos { get; set; } = 5;
 
     /// <summary>
-    /// Seconds between reloads of the membership table, the list of silos in the database. Silos also notify each other of changes
-    /// directly. Default 10.
+    /// Seconds between reloads of the membership table, the list of silos in the database. Between reloads, silos notify each other
+    /// directly when the membership changes. Default 10.
     /// </summary>
     [Range(1, 600)]
     public double TableRefreshSeconds { get; set; } = 10;
 
     /// <summary>
     /// Seconds between the updates with which a silo marks itself as alive in the membership table. After a failure of the whole cluster, a
-    /// restarted silo ignores silos that missed three updates. Default 5.
+    /// restarted silo ignores any silo that has missed three of its "alive" updates. Default 5.
     /// </summary>
     [Range(1, 600)]
     public double AliveMarkSeconds { get; set; } = 5;
 
-    /// <summary>Timeout in seconds for calls between silos. Default 20: longer than a failover, but still tolerable for users.</summary>
+    /// <summary>
+    /// Timeout in seconds for calls between silos. Default 20, which is longer than a failover takes but still a tolerable wait for users.
+    /// </summary>
     [Range(1, 600)]
     public double ResponseTimeoutSeconds { get; set; } = 20;
 

@@ -15,7 +15,7 @@ internal sealed class SiloOptions
 
     /// <summary>
     /// The silo's name, which must be unique in its cluster. The IDs of the silo's compute slots begin with this name. Default
-    /// <c>silo-1</c>, sufficient for a single silo.
+    /// <c>silo-1</c>, which is sufficient if the cluster has only one silo.
     /// </summary>
     public string Name { get; set; } = "silo-1";
 
@@ -23,23 +23,27 @@ internal sealed class SiloOptions
     public string ClusterId { get; set; } = "oml";
 
     /// <summary>
-    /// The ID under which the cluster's state is stored in the database. Keep it the same when you replace a cluster with one that has
+    /// The ID under which the cluster's state is stored in the database. Keep this ID the same when you replace a cluster with one that has
     /// another <c>ClusterId</c>. Default <c>oml</c>.
     /// </summary>
     public string ServiceId { get; set; } = "oml";
 
-    /// <summary>The silo's roles: <c>gateway</c>, <c>serve</c>, <c>train</c>. Default: all of them.</summary>
+    /// <summary>
+    /// The silo's roles: <c>gateway</c> (serves the API), <c>serve</c> (computes predictions) and <c>train</c> (trains models). Default:
+    /// all three roles.
+    /// </summary>
     public IReadOnlyList<string> Roles { get; set; } = SiloRoles.All;
 
     /// <summary>
-    /// The HTTP listen address. Every silo serves health checks and metrics at this address, and other silos download its artifacts from
-    /// it. A silo with the role <c>gateway</c> also serves the API. Port 0 picks a free port. Default <c>http://127.0.0.1:8080</c>.
+    /// The HTTP listen address. Every silo serves health checks and metrics at this address, and other silos use the address to download
+    /// this silo's artifacts. A silo with the role <c>gateway</c> also serves the API. Port 0 picks a free port. Default
+    /// <c>http://127.0.0.1:8080</c>.
     /// </summary>
     public string Url { get; set; } = "http://127.0.0.1:8080";
 
     /// <summary>
-    /// The listen address for gRPC without TLS; requires the role <c>gateway</c>. This port accepts only HTTP/2, because a port cannot
-    /// negotiate the HTTP version without TLS. Port 0 picks a free port. Default: no second port is opened.
+    /// The listen address for gRPC without TLS. The silo must have the role <c>gateway</c>. The gRPC port accepts only HTTP/2, because
+    /// client and server cannot negotiate the HTTP version without TLS. Port 0 picks a free port. Default: no second port is opened.
     /// </summary>
     public string? GrpcUrl
     {
@@ -49,8 +53,8 @@ internal sealed class SiloOptions
     }
 
     /// <summary>
-    /// The address at which other silos reach this one. Default 127.0.0.1, for silos on one machine. Any other address requires mutual TLS
-    /// (<c>Security:ClusterTls</c>) or <c>Silo:TrustedNetwork</c>.
+    /// The address at which other silos reach this one. Default 127.0.0.1, for silos on one machine. An address other than loopback
+    /// requires mutual TLS (<c>Security:ClusterTls</c>) or <c>Silo:TrustedNetwork</c>.
     /// </summary>
     public string AdvertisedAddress { get; set; } = "127.0.0.1";
 
@@ -59,40 +63,44 @@ internal sealed class SiloOptions
     public int SiloPort { get; set; }
 
     /// <summary>
-    /// The port on which trusted .NET clients call the cluster directly through Orleans (the grain interfaces); 0 picks a free port. Calls
-    /// need a token (<c>ClusterTokens:GrainCalls</c>), except on loopback with no security configured. Default: the port stays closed.
+    /// The port on which trusted .NET clients call the cluster directly through Orleans (the grain interfaces). Port 0 picks a free port.
+    /// Direct calls need a token (<c>ClusterTokens:GrainCalls</c>), unless the silo listens on loopback and has no security configured.
+    /// Default: the port stays closed.
     /// </summary>
     [Range(0, 65_535)]
     public int? GatewayPort { get; set; }
 
     /// <summary>
     /// Declares that only this cluster's machines can reach <c>Silo:AdvertisedAddress</c>, because of a private network or network policy.
-    /// Not needed with <c>Security:ClusterTls</c>. Without <c>Security:ClusterTls</c>, traffic between silos is unauthenticated. Default
-    /// false.
+    /// This declaration is not needed if <c>Security:ClusterTls</c> is configured. Without <c>Security:ClusterTls</c>, traffic between
+    /// silos is unauthenticated. Default false.
     /// </summary>
     public bool TrustedNetwork { get; set; }
 
-    /// <summary>Placement labels, such as <c>zone: a</c>. A run can require a silo with given labels. At most 32.</summary>
+    /// <summary>
+    /// Labels that describe this silo, such as <c>zone: a</c>. A training run can require a silo that has certain labels. A silo can have
+    /// at most 32 labels.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Labels { get; set; } =
         new Dictionary<string, string>();
 
     /// <summary>
-    /// Directory for the embedded database, artifacts, scratch files and sockets, owned exclusively by one silo process. Default
+    /// Directory for the embedded database, artifacts, scratch files and sockets. Each silo process needs its own directory. Default
     /// <c>oml-data</c> in the working directory.
     /// </summary>
     public string DataDirectory { get; set; } = "oml-data";
 
     /// <summary>
-    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files), capped at a tenth of the
-    /// disk. With less free space, the silo accepts no runs and hands its current runs over to other silos; loaded models keep serving.
-    /// Default 256 MiB.
+    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files). The required free space
+    /// is never more than a tenth of the disk. When a disk is below the minimum, the silo accepts no new runs and hands its current runs
+    /// over to other silos. Models that are already loaded keep serving predictions. Default 256 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MinFreeBytes { get; set; } = 256L << 20;
 
     /// <summary>
-    /// The devices that this silo trains on, such as <c>cpu:0</c> or <c>cuda:1</c>; at most 64. Each device is one compute slot. Default:
-    /// one <c>cpu:0</c>, which is also added if only GPUs are listed.
+    /// The devices that this silo trains on, such as <c>cpu:0</c> or <c>cuda:1</c>; at most 64. Each device is one compute slot, which runs
+    /// one task at a time. If the list contains only GPUs, the silo adds <c>cpu:0</c>. Default: one <c>cpu:0</c>.
     /// </summary>
     public IReadOnlyList<string> Slots { get; set; } = ["cpu:0"];
 
@@ -100,8 +108,8 @@ internal sealed class SiloOptions
     public bool Dashboard { get; set; }
 
     /// <summary>
-    /// Whether the silo reads its name, address and cluster ID from its Kubernetes pod. Silos whose pods were deleted are then declared
-    /// dead immediately. Default false.
+    /// Whether the silo reads its name, address and cluster ID from its Kubernetes pod. With this option enabled, silos whose pods were
+    /// deleted are declared dead immediately. Default false.
     /// </summary>
     public bool Kubernetes { get; set; }
 

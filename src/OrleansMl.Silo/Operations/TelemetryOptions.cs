@@ -10,36 +10,43 @@ internal sealed class TelemetryOptions : ICheckedOptions
     /// <summary>The section's name.</summary>
     public const string Section = "Telemetry";
 
-    /// <summary>An OpenTelemetry collector's gRPC address, for example <c>http://127.0.0.1:4317</c>. By default, nothing is sent.</summary>
+    /// <summary>
+    /// An OpenTelemetry collector's gRPC address, for example <c>http://127.0.0.1:4317</c>. By default, no telemetry is sent to a
+    /// collector.
+    /// </summary>
     public string? OtlpEndpoint { get; set; }
 
     /// <summary>Serves Prometheus metrics at <c>/metrics</c>. Default true.</summary>
     public bool Prometheus { get; set; } = true;
 
     /// <summary>
-    /// Fraction of requests traced when the caller made no sampling decision, 0 to 1. Default 0.05, since a trace costs more than a
-    /// prediction.
+    /// Fraction of requests that are traced, from 0 to 1. The fraction applies only to requests whose caller has not already decided
+    /// whether to trace them. Default 0.05, because recording a trace costs more than computing a prediction.
     /// </summary>
     [Range(0, 1)]
     public double TraceRatio { get; set; } = 0.05;
 
     /// <summary>
-    /// Number of histogram buckets for each factor of ten, 3 to 50. Each bucket adds one line to <c>/metrics</c> for every model version
-    /// that was called. With the default of 50, percentiles of uniformly distributed durations are off by at most 5%. A value of 10 needs a
-    /// fifth of the lines, but percentiles may be off by 25%.
+    /// Resolution of the duration histograms, as the number of buckets per factor of ten (for example, from 1 ms to 10 ms). The value must
+    /// be from 3 to 50. Each bucket adds one line to <c>/metrics</c> for every model version that was called. With the default of 50,
+    /// percentiles of uniformly distributed durations are off by at most 5%. With 10 buckets instead of 50, the histograms take a fifth as
+    /// many lines in <c>/metrics</c>, but percentiles may be off by 25%.
     /// </summary>
     [Range(3, 50)]
     public int BucketsPerDecade { get; set; } = DurationBuckets.PerDecade;
 
     /// <summary>
-    /// Maximum time series of each per-model metric, 100 to 1,000,000. Every combination of model version and outcome since startup uses
-    /// one series. Beyond the limit, measurements go to one series that names no model and is labelled <c>otel_metric_overflow</c>. Default
-    /// 10,000.
+    /// Maximum time series of each per-model metric, 100 to 1,000,000. A metric has one series for each combination of model version and
+    /// request outcome that has occurred since startup. Once the limit is reached, new combinations are all recorded in one series, which
+    /// is labelled <c>otel_metric_overflow</c> and has no model name. Default 10,000.
     /// </summary>
     [Range(100, 1_000_000)]
     public int MaxModelSeries { get; set; } = 10_000;
 
-    /// <summary><c>json</c> (one line per event), <c>text</c> (human-readable), or <c>auto</c> (text on a terminal). Default <c>auto</c>.</summary>
+    /// <summary>
+    /// The log format: <c>json</c> (one line per event), <c>text</c> (human-readable) or <c>auto</c> (text on a terminal, otherwise JSON).
+    /// Default <c>auto</c>.
+    /// </summary>
     public string LogFormat { get; set; } = "auto";
 
     /// <inheritdoc/>

@@ -13,7 +13,10 @@ internal sealed class WorkerOptions : ICheckedOptions
     /// <summary>The section's name.</summary>
     public const string Section = "Workers";
 
-    /// <summary>The worker program, a <c>.dll</c> or an executable. Default: <c>worker/OrleansMl.Worker.dll</c> beside the silo, or the worker's own build output in a source tree.</summary>
+    /// <summary>
+    /// The path of the worker program, which is a <c>.dll</c> or an executable. Default: <c>worker/OrleansMl.Worker.dll</c> beside the
+    /// silo, or the worker's own build output in a source tree.
+    /// </summary>
     public string? Path { get; set; }
 
     /// <summary>
@@ -24,8 +27,9 @@ internal sealed class WorkerOptions : ICheckedOptions
     public int Threads { get; set; } = 1;
 
     /// <summary>
-    /// Maximum resident memory of a worker, in bytes. A worker that exceeds the limit is killed, so that a leak fails one attempt instead
-    /// of the machine. Default: three quarters of the machine's memory (in a container, half of its limit), divided by the number of slots.
+    /// Maximum resident memory of a worker, in bytes. A worker that exceeds the limit is killed, so that a memory leak fails only one
+    /// training attempt and cannot crash the machine. By default, the compute slots share three quarters of the machine's memory equally.
+    /// In a container, the slots share half of the container's memory limit.
     /// </summary>
     public long? MemoryLimitBytes { get; set; }
 
@@ -39,14 +43,15 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double HeartbeatSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds without a heartbeat after which a worker is considered hung and killed. Default 15; heartbeats use a dedicated thread, so
-    /// a busy trainer still sends them.
+    /// Seconds without a heartbeat after which a worker is considered hung and killed. A worker sends heartbeats from a dedicated thread,
+    /// so busy training does not delay them. Default 15.
     /// </summary>
     public double HeartbeatTimeoutSeconds { get; set; } = 15;
 
     /// <summary>
-    /// Seconds without engine activity (a step, metric point or checkpoint) after which a worker is considered hung despite its heartbeats.
-    /// Default 900, because a worker reports no activity while it loads a dataset, evaluates the model or exports it.
+    /// Seconds without training activity after which a worker is considered hung, even if it still sends heartbeats. A training step, a
+    /// metric value or a checkpoint counts as activity. Default 900, because a worker reports no activity while it loads a dataset,
+    /// evaluates the model or exports it.
     /// </summary>
     public double StallTimeoutSeconds { get; set; } = 900;
 
@@ -54,8 +59,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double PingSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. With a larger value, a
-    /// worker that has lost its silo keeps its CPU or GPU busy for longer, and that work is discarded.
+    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. With a longer timeout, a
+    /// worker whose silo is gone wastes more CPU or GPU time on results that are discarded.
     /// </summary>
     public double PingTimeoutSeconds { get; set; } = 15;
 
@@ -67,20 +72,21 @@ internal sealed class WorkerOptions : ICheckedOptions
 
     /// <summary>
     /// Seconds that a silo waits during a graceful shutdown for its workers to write checkpoints and for its last progress reports to be
-    /// accepted. After this time the workers are killed, and their runs resume from the previous checkpoint. Default 60.
+    /// accepted. When the timeout expires, the workers are killed, and their runs resume from the previous checkpoint. Default 60.
     /// </summary>
     public double HandOverTimeoutSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Seconds for which a silo retries a run's progress report during an outage of the database, the artifact store or the silo that
-    /// manages the run. Training continues meanwhile; after this time, the attempt fails. Default 900.
+    /// Seconds for which a silo keeps trying to deliver a run's progress report during an outage. The outage may affect the database, the
+    /// artifact store or the silo that manages the run. Training continues during the retries. If the report is still undelivered when the
+    /// timeout expires, the training attempt fails. Default 900.
     /// </summary>
     [EarlierName("ReportPatienceSeconds")]
     public double ReportRetryTimeoutSeconds { get; set; } = 900;
 
     /// <summary>
-    /// Seconds between a silo's reports on its compute slots to the cluster's scheduler. <c>OrleansMl:TrainingPool:LeaseExpiry</c> must be
-    /// several times this interval. Default 2.
+    /// Interval in seconds at which a silo reports the state of its compute slots to the cluster's scheduler.
+    /// <c>OrleansMl:TrainingPool:LeaseExpiry</c> must be several times this interval. Default 2.
     /// </summary>
     public double SlotReportSeconds { get; set; } = 2;
 
@@ -94,7 +100,10 @@ internal sealed class WorkerOptions : ICheckedOptions
     [Range(1_000, 10_000_000)]
     public int MaxPendingPoints { get; set; } = 100_000;
 
-    /// <summary>Lines of worker output attached to a failed attempt. Default 50, the maximum that a run keeps.</summary>
+    /// <summary>
+    /// Number of lines from the end of a worker's output that are saved when a training attempt fails. Default 50, which is also the most
+    /// lines that a run can store.
+    /// </summary>
     [Range(0, 50)]
     public int LogTailLines { get; set; } = 50;
 

@@ -7,20 +7,20 @@ public sealed class ArtifactOptions
     public ArtifactKind Kind { get; set; } = ArtifactKind.Local;
 
     /// <summary>
-    /// The folder for artifacts when <c>Kind</c> is <c>Local</c>. The default is in the silo's data folder, or <c>artifacts/store</c> when
-    /// the store is used without a silo.
+    /// The folder for artifacts when <c>Kind</c> is <c>Local</c>. By default, the folder is inside the silo's data folder. When the
+    /// artifact store is used without a silo, the default is <c>artifacts/store</c>.
     /// </summary>
     public string Path { get; set; } = "artifacts/store";
 
     /// <summary>
-    /// The folder in which artifacts from PostgreSQL or S3 are cached. Each silo process needs its own. The default is in the silo's data
-    /// folder, or <c>artifacts/cache</c> when the store is used without a silo.
+    /// The folder in which artifacts from PostgreSQL or S3 are cached. Each silo process needs its own cache folder. By default, the cache
+    /// is inside the silo's data folder. When the artifact store is used without a silo, the default is <c>artifacts/cache</c>.
     /// </summary>
     public string CachePath { get; set; } = "artifacts/cache";
 
     /// <summary>
-    /// Cache capacity in bytes. Default 20 GiB, enough for several datasets and their models. A smaller cache fetches more often;
-    /// artifacts in use are kept even above the limit.
+    /// Cache capacity in bytes. Default 20 GiB, enough for several datasets and their models. With a smaller cache, artifacts are
+    /// downloaded more often. Artifacts that are in use are never evicted, even if the cache exceeds its capacity.
     /// </summary>
     public long CacheBytes { get; set; } = 20L << 30;
 

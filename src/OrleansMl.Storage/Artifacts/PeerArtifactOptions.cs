@@ -6,8 +6,8 @@ namespace OrleansMl.Storage.Artifacts;
 public sealed class PeerArtifactOptions
 {
     /// <summary>
-    /// The secret with which silos authenticate when they fetch local artifacts from each other. It must be the same on all silos and have
-    /// at least 16 characters. If it is empty (the default), silos do not exchange artifacts.
+    /// The secret with which silos authenticate when they fetch local artifacts from each other. The secret must be the same on all silos
+    /// and have at least 16 characters. If the secret is empty (the default), silos do not exchange artifacts.
     /// </summary>
     public string Secret { get; set; } = "";
 

@@ -8,7 +8,7 @@ namespace OrleansMl.Storage.Artifacts;
 /// </summary>
 public sealed class S3ArtifactOptions
 {
-    /// <summary>The bucket; it must exist. No default.</summary>
+    /// <summary>The name of the S3 bucket, which must already exist. No default.</summary>
     public string Bucket { get; set; } = "";
 
     /// <summary>The prefix of object keys, so that a bucket can be shared. Default <c>oml/</c>.</summary>
@@ -17,7 +17,7 @@ public sealed class S3ArtifactOptions
     /// <summary>The address of an S3-compatible server. Default: Amazon's endpoint for the configured <c>Region</c>.</summary>
     public Uri? Endpoint { get; set; }
 
-    /// <summary>The region. Default <c>us-east-1</c>, which S3-compatible servers accept.</summary>
+    /// <summary>The AWS region of the bucket. Default <c>us-east-1</c>, which S3-compatible servers accept.</summary>
     public string Region { get; set; } = "us-east-1";
 
     /// <summary>
@@ -28,8 +28,8 @@ public sealed class S3ArtifactOptions
     public int PartMebibytes { get; set; } = 16;
 
     /// <summary>
-    /// Seconds without data after which a call to S3 is aborted. The call is retried at most twice (or as set by AWS_MAX_ATTEMPTS); a
-    /// download resumes where it stopped. Default 20.
+    /// Seconds without data after which a call to S3 is aborted. An aborted call is retried at most twice, unless the environment variable
+    /// <c>AWS_MAX_ATTEMPTS</c> sets another limit. A retried download resumes where it stopped. Default 20.
     /// </summary>
     [Range(1, 600)]
     public int IdleTimeoutSeconds { get; set; } = 20;

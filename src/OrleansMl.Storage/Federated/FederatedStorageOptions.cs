@@ -6,21 +6,22 @@ namespace OrleansMl.Storage.Federated;
 public sealed class FederatedStorageOptions
 {
     /// <summary>
-    /// Maximum model updates from devices that are written in one database transaction. Default 500, about as many as arrive during one
-    /// commit. A smaller value reduces the wait per update on a slow database, but needs more commits.
+    /// Maximum model updates from devices that are written in one database transaction. Default 500, which is about the number of updates
+    /// that arrive while one transaction commits. A smaller value reduces the wait per update on a slow database, but needs more commits.
     /// </summary>
     [Range(1, 10_000)]
     public int CommitBatch { get; set; } = 500;
 
     /// <summary>
-    /// Maximum MiB of updates waiting to be written in this process; further updates are rejected, and their devices retry. Default 64.
+    /// Maximum total size in MiB of the model updates that wait in this process to be written to the database. Updates beyond the limit are
+    /// rejected, and the devices that sent them retry later. Default 64.
     /// </summary>
     [Range(1, 65_536)]
     public int CommitQueueMebibytes { get; set; } = 64;
 
     /// <summary>
-    /// Maximum distinct combinations of device labels. Default 10,000, at most 30,000. Without a limit, a label with a unique value per
-    /// device would create one combination per device.
+    /// Maximum distinct combinations of device labels. Default 10,000, at most 30,000. The limit guards against labels such as serial
+    /// numbers, which would create a separate combination for every device.
     /// </summary>
     [Range(1, 30_000)]
     public int MaxLabelSets { get; set; } = 10_000;

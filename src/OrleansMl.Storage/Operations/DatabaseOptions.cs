@@ -9,14 +9,14 @@ public sealed class DatabaseOptions
     public DatabaseProvider Provider { get; set; } = DatabaseProvider.Sqlite;
 
     /// <summary>
-    /// The driver's connection string, for example <c>Data Source=artifacts/oml/oml.db</c> or <c>Host=…;Database=…;Username=…</c>. Required
-    /// for PostgreSQL. With SQLite, the default is the embedded database in the silo's data folder.
+    /// The driver's connection string, for example <c>Data Source=artifacts/oml/oml.db</c> or <c>Host=…;Database=…;Username=…</c>.
+    /// PostgreSQL requires a connection string. With SQLite, the default is the embedded database in the silo's data folder.
     /// </summary>
     public string ConnectionString { get; set; } = "";
 
     /// <summary>
-    /// Seconds for which an idempotent call is retried while the database is unavailable. Default 90: longer than a restart or failover.
-    /// A smaller value fails sooner; a larger one makes callers wait longer.
+    /// Seconds for which an idempotent call is retried while the database is unavailable. Default 90, which is longer than a database
+    /// restart or failover takes. With a smaller value, calls fail sooner during an outage; with a larger value, callers wait longer.
     /// </summary>
     [Range(0, 3_600)]
     public int RetrySeconds { get; set; } = 90;
@@ -29,9 +29,9 @@ public sealed class DatabaseOptions
     public int OrleansRetrySeconds { get; set; } = 20;
 
     /// <summary>
-    /// Seconds after which PostgreSQL aborts an idle transaction. This releases the row locks of a silo that froze or lost its connection,
-    /// so that another silo can take over its runs. If the value is too small, the transactions of slow but healthy silos are aborted too,
-    /// and must be retried. Default 10.
+    /// Seconds after which PostgreSQL aborts an idle transaction. Aborting the transaction releases the row locks of a frozen or
+    /// disconnected silo, so that another silo can take over that silo's runs. If the value is too small, the transactions of slow but
+    /// healthy silos are aborted too, and must be retried. Default 10.
     /// </summary>
     [Range(1, 3_600)]
     public int IdleTransactionSeconds { get; set; } = 10;

@@ -6,13 +6,16 @@ namespace OrleansMl.Storage.Tracking;
 public sealed class TrackingStorageOptions
 {
     /// <summary>
-    /// Days for which a deleted run or experiment can be restored. After that it is removed permanently, with its artifacts. 0 keeps
-    /// deleted runs and experiments indefinitely. Default 30.
+    /// Days for which a deleted run or experiment can be restored. After this period, the run or experiment is removed permanently,
+    /// together with its artifacts. A value of 0 keeps deleted runs and experiments indefinitely. Default 30.
     /// </summary>
     [Range(0, 36_500)]
     public int KeepDeletedDays { get; set; } = 30;
 
-    /// <summary>Maximum metrics, parameters and tags waiting to be written in this process; further requests get 429. Default 500,000.</summary>
+    /// <summary>
+    /// Maximum number of logged metrics, parameters and tags that wait in this process to be written to the database. When the queue is
+    /// full, logging requests are rejected with HTTP 429. Default 500,000.
+    /// </summary>
     [Range(10_000, 100_000_000)]
     public int MaxQueuedRows { get; set; } = 500_000;
 
@@ -21,9 +24,10 @@ public sealed class TrackingStorageOptions
     public int MaxExperiments { get; set; } = 20_000;
 
     /// <summary>
-    /// A URI, such as <c>s3://bucket/mlflow</c>, to which MLflow clients upload the artifacts of new experiments directly, like MLflow's
-    /// <c>--default-artifact-root</c>. The cluster never reads files there, so it cannot serve models stored there. The setting does not
-    /// apply to a project's <c>Default</c> experiment. If it is empty (the default), artifacts are stored in the cluster.
+    /// A URI, such as <c>s3://bucket/mlflow</c>, to which MLflow clients upload the artifacts of new experiments directly. The option
+    /// corresponds to MLflow's <c>--default-artifact-root</c>. The cluster never reads files from this URI, so it cannot serve models that
+    /// are stored under it. The setting does not apply to a project's <c>Default</c> experiment. If no URI is set (the default), artifacts
+    /// are stored in the cluster.
     /// </summary>
     public string DefaultArtifactRoot { get; set; } = "";
 }

@@ -16,71 +16,79 @@ public sealed class DeviceOptions : ICheckedOptions
 
     /// <summary>
     /// Origins of web pages that may act as devices (CORS), such as <c>https://app.example.org</c>, without a path. <c>*</c> allows any
-    /// origin. Browsers block other origins from the device routes. Native apps need no entry.
+    /// origin. Browsers prevent pages from unlisted origins from using the device API. Native apps do not need to be listed.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
 
     /// <summary>
-    /// Lifetime of a device token in days. A device renews the token with its secret, which costs a database write. 0.01 to 365.
+    /// Lifetime of a device token in days. A device uses its secret to renew its token, and each renewal causes one database write. The
+    /// value must be from 0.01 to 365.
     /// </summary>
     /// <value>The default is 7.</value>
     [Range(0.01, 365)]
     public double TokenDays { get; set; } = 7;
 
     /// <summary>
-    /// Maximum devices waiting for work in this process, about 500 bytes each plus the connection. Further devices are immediately told
-    /// when to retry. 0 to 1,000,000.
+    /// Maximum number of devices that may keep a request open on this silo while they wait for work. Each waiting device uses a connection
+    /// and about 500 bytes of memory. A device beyond the limit gets an immediate response that says when to retry. The value must be from
+    /// 0 to 1,000,000.
     /// </summary>
     /// <value>The default is 20,000.</value>
     [Range(0, 1_000_000)]
     public int MaxWaiting { get; set; } = 20_000;
 
-    /// <summary>Average seconds between a device's check-ins while no job has an open round. 1 to 86,400.</summary>
+    /// <summary>Average seconds between a device's check-ins while no job has an open round. The value must be from 1 to 86,400.</summary>
     /// <value>The default is 60.</value>
     [Range(1, 86_400)]
     public double IdleSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Check-ins per second per device, on each silo, with a burst of ten seconds' worth. Check-ins that receive work are not counted,
-    /// since rounds may be short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
+    /// Maximum check-ins (requests for work) per second that one device may send to each silo. A device may use up to ten seconds of its
+    /// allowance in one burst. Check-ins that receive work do not count towards the limit, so that devices are not throttled when rounds
+    /// are short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1.</value>
     public double CheckInsPerSecond { get; set; } = 1;
 
     /// <summary>
-    /// Device requests per second per network (IPv4 /24, IPv6 /48), on each silo; many devices of a carrier may share a network. Loopback
-    /// callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
+    /// Maximum requests per second that each silo accepts from all devices in one network (an IPv4 /24 or IPv6 /48 range). Many devices of
+    /// one mobile carrier may share a network. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1,000.</value>
     public double NetworkRequestsPerSecond { get; set; } = 1000;
 
-    /// <summary>Check-ins per second across all devices, on each silo. 0 means no limit.</summary>
+    /// <summary>
+    /// Maximum check-ins (requests for work) per second that each silo accepts from all devices together. 0 means no limit.
+    /// </summary>
     /// <value>The default is 0.</value>
     public double MaxCheckInsPerSecond { get; set; }
 
     /// <summary>
-    /// Maximum size of an update in bytes. If the silo knows the size of the round's weights, it also limits the update to slightly over
-    /// twice that size.
+    /// Maximum size in bytes of a model update that a device uploads. When the silo knows the size of the model's weights, it also limits
+    /// an update to slightly more than twice the size of the weights.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(1, double.PositiveInfinity)]
     public long MaxUpdateBytes { get; set; } = 1L << 30;
 
-    /// <summary>Maximum partially uploaded updates that this process keeps on disk. 1 to 100,000.</summary>
+    /// <summary>Maximum partially uploaded updates that this process keeps on disk. The value must be from 1 to 100,000.</summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 100_000)]
     public int MaxPartialUpdates { get; set; } = 1000;
 
     /// <summary>
-    /// Maximum quarantined and blocked devices that a gateway keeps in memory, 8 bytes each. Beyond this limit, the devices that were
-    /// blocked earliest keep their access until their tokens expire. 100 to 10,000,000.
+    /// Maximum length of a gateway's in-memory list of quarantined and blocked devices. Each entry uses 8 bytes. If the list overflows, the
+    /// devices that were blocked earliest are left out, and can access the API until their tokens expire. The value must be from 100 to
+    /// 10,000,000.
     /// </summary>
     /// <value>The default is 100,000.</value>
     [Range(100, 10_000_000)]
     public int MaxBarred { get; set; } = 100_000;
 
-    /// <summary>Seconds between a gateway's reloads of the list of quarantined and blocked devices. 1 to 3,600.</summary>
+    /// <summary>
+    /// Seconds between a gateway's reloads of the list of quarantined and blocked devices. The value must be from 1 to 3,600.
+    /// </summary>
     /// <value>The default is 30.</value>
     [Range(1, 3_600)]
     public double BarredRefreshSeconds { get; set; } = 30;

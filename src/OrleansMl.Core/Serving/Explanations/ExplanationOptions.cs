@@ -2,36 +2,40 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Serving.Explanations;
 
-/// <summary>Limits on the computation that requests to explain predictions, such as requests for SHAP values, may cause.</summary>
+/// <summary>Limits on how much computation a request may use to explain predictions, for example with SHAP values.</summary>
 public sealed class ExplanationOptions
 {
     /// <summary>The section's name.</summary>
     public const string Section = "OrleansMl:Explanations";
 
-    /// <summary>Maximum features per row that an explanation may mask. Each tensor element or image patch counts as one feature.</summary>
+    /// <summary>
+    /// Maximum number of features that a row may have for its prediction to be explained. Each tensor element or image patch counts as one
+    /// feature.
+    /// </summary>
     /// <value>The default is 1,024.</value>
     [Range(1, 1_000_000)]
     public int MaxPlayers { get; set; } = 1_024;
 
     /// <summary>
-    /// Maximum rows that the model may evaluate to explain one request. A row takes about 10 µs with a small model, and a thousand times as
-    /// long with a large one.
+    /// Maximum number of model evaluations that one explanation request may use. An evaluation is one prediction for one input row, usually
+    /// with some features masked. One evaluation takes about 10 µs with a small model and about 10 ms with a large model.
     /// </summary>
     /// <value>The default is 20,000.</value>
     [Range(1, 100_000_000)]
     public int MaxEvaluations { get; set; } = 20_000;
 
     /// <summary>
-    /// Maximum rows that the model may evaluate to estimate the SHAP values of one request. Tree models compute exact SHAP values instead,
-    /// and may take 1,000 times this many steps through their trees.
+    /// Maximum number of model evaluations (single-row predictions) that one request may use to estimate SHAP values. For tree models, SHAP
+    /// values are computed exactly by traversing the trees. A request for a tree model may use 1,000 traversal steps for each evaluation
+    /// that this option allows.
     /// </summary>
     /// <value>The default is 2,000,000.</value>
     [Range(1, 1_000_000_000)]
     public int MaxShapEvaluations { get; set; } = 2_000_000;
 
     /// <summary>
-    /// Maximum requests for SHAP values that are running or waiting on a silo. The silo computes one at a time, and rejects requests beyond
-    /// the limit as overloaded.
+    /// Maximum requests for SHAP values that are running or waiting on a silo. A silo processes one SHAP request at a time. Requests beyond
+    /// the limit are rejected with an overload error.
     /// </summary>
     /// <value>The default is 8.</value>
     [Range(1, 1_000)]

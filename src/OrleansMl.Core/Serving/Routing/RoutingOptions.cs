@@ -24,8 +24,8 @@ public sealed class RoutingOptions
     public double StaleSeconds { get; set; } = 300;
 
     /// <summary>
-    /// Milliseconds that a request waits for a refresh when the cached route is older than twice <c>Routing:RefreshSeconds</c>. After this
-    /// time, the request uses the old route.
+    /// Milliseconds that a request waits for a refresh when the cached route is older than twice <c>Routing:RefreshSeconds</c>. If the
+    /// refresh takes longer, the request uses the cached route.
     /// </summary>
     /// <value>The default is 250.</value>
     [Range(1, 30_000)]
@@ -37,8 +37,8 @@ public sealed class RoutingOptions
     public int MaxRoutes { get; set; } = 10_000;
 
     /// <summary>
-    /// When a model's route changes, a silo keeps using the old route until the new route's versions are loaded. This option limits that
-    /// wait, in seconds.
+    /// Maximum seconds that a silo waits for the required model versions to load after a model's route changes. While the versions load,
+    /// the silo keeps using the old route.
     /// </summary>
     /// <value>The default is 60.</value>
     [Range(0.1, 3_600)]

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>
-/// How often a silo reports request counts for models with a traffic policy, and limits on shadow calls: copies of live requests that are
-/// sent to another version for comparison.
+/// How often a silo reports request counts for models with a traffic policy. This section also limits shadow calls, which are copies of
+/// live requests that are sent to another model version for comparison.
 /// </summary>
 public sealed class TrafficOptions
 {
@@ -12,19 +12,25 @@ public sealed class TrafficOptions
     public const string Section = "Traffic";
 
     /// <summary>
-    /// Seconds between a silo's reports of its request counts. A killed silo loses the counts since its last report; a smaller value loses
-    /// less, but writes to the database more often.
+    /// Seconds between a silo's reports of its request counts. If a silo is killed, the request counts since its last report are lost. A
+    /// shorter interval loses fewer counts, but causes more database writes.
     /// </summary>
     /// <value>The default is 2.</value>
     [Range(0.1, 3_600)]
     public double ReportSeconds { get; set; } = 2;
 
-    /// <summary>Maximum queued shadow calls; further calls are dropped and counted.</summary>
+    /// <summary>
+    /// Maximum number of queued shadow calls (copies of live requests for another model version). When the queue is full, new shadow calls
+    /// are skipped and counted as dropped.
+    /// </summary>
     /// <value>The default is 256.</value>
     [Range(1, 1_000_000)]
     public int ShadowQueueLimit { get; set; } = 256;
 
-    /// <summary>Maximum tensor bytes of queued shadow calls; further calls are dropped and counted.</summary>
+    /// <summary>
+    /// Maximum total bytes of the tensors in queued shadow calls. A shadow call that would exceed the limit is skipped and counted as
+    /// dropped.
+    /// </summary>
     /// <value>The default is 64 MiB.</value>
     [Range(1, 1L << 40)]
     public long ShadowQueueBytes { get; set; } = 64L << 20;

@@ -24,23 +24,30 @@ public sealed class JwtIssuerOptions
     ];
 
     /// <summary>
-    /// URL of the identity provider; its keys are discovered through <c>/.well-known/openid-configuration</c>. Must be https, or http on
-    /// loopback. Set either this or <c>KeysFile</c>.
+    /// URL of the identity provider, whose public keys are discovered through <c>/.well-known/openid-configuration</c>. The URL must use
+    /// HTTPS, except that a loopback URL may use HTTP. Set either <c>Authority</c> or <c>KeysFile</c>.
     /// </summary>
     public string? Authority { get; set; }
 
-    /// <summary>File with the issuer's public keys as a JSON Web Key Set; reloaded like keys from a URL. Default: none.</summary>
+    /// <summary>
+    /// File with the issuer's public keys as a JSON Web Key Set. The file is reloaded on the same schedule as keys that are fetched from a
+    /// URL. Default: none.
+    /// </summary>
     public string? KeysFile { get; set; }
 
     /// <summary>Required value of the <c>iss</c> claim. Default: the value of <c>Authority</c>.</summary>
     public string? Issuer { get; set; }
 
     /// <summary>
-    /// Accepted values of the <c>aud</c> claim; one must match. Required, since tokens for other services would otherwise be accepted.
+    /// Accepted values of a token's <c>aud</c> (audience) claim. A token must name at least one of the listed audiences. The list is
+    /// required, because tokens that were issued for other services would otherwise be accepted.
     /// </summary>
     public IList<string> Audiences { get; set; } = [];
 
-    /// <summary>Accepted algorithms, out of RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512.</summary>
+    /// <summary>
+    /// The signature algorithms that tokens may use. The supported algorithms are RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384,
+    /// ES512.
+    /// </summary>
     /// <value>The default is RS256, PS256 and ES256.</value>
     public IList<string> Algorithms { get; set; } = ["RS256", "PS256", "ES256"];
 
@@ -48,7 +55,10 @@ public sealed class JwtIssuerOptions
     /// <value>The default is sub.</value>
     public string NameClaim { get; set; } = "sub";
 
-    /// <summary>The claim with the roles: a list or a space-separated string. Dots select nested properties (<c>realm_access.roles</c>).</summary>
+    /// <summary>
+    /// The name of the claim that holds the caller's roles, as a list or a space-separated string. To select a nested property, use dots in
+    /// the name (<c>realm_access.roles</c>).
+    /// </summary>
     /// <value>The default is roles.</value>
     public string RoleClaim { get; set; } = "roles";
 

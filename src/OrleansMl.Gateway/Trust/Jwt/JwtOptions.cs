@@ -13,38 +13,46 @@ public sealed class JwtOptions : ICheckedOptions
     public IDictionary<string, JwtIssuerOptions> Issuers { get; set; } =
         new Dictionary<string, JwtIssuerOptions>();
 
-    /// <summary>Seconds by which an issuer's clock may differ. 0 to 300.</summary>
+    /// <summary>
+    /// Maximum difference in seconds that is tolerated between an issuer's clock and the silo's clock. The value must be from 0 to 300.
+    /// </summary>
     /// <value>The default is 60.</value>
     [Range(0, 300)]
     public double ClockSkewSeconds { get; set; } = 60;
 
-    /// <summary>Seconds between reloads of an issuer's keys; a token stays valid this long after the issuer removes its key. 5 to 86,400.</summary>
+    /// <summary>
+    /// Seconds between reloads of an issuer's public keys. After the issuer removes a key, tokens signed with that key are accepted until
+    /// the next reload. The value must be from 5 to 86,400.
+    /// </summary>
     /// <value>The default is 300.</value>
     [Range(5, 86_400)]
     public double RefreshSeconds { get; set; } = 300;
 
     /// <summary>
-    /// Minimum seconds between reloads triggered by tokens with an unknown key, so that unauthenticated callers cannot flood the issuer.
-    /// 1 to 3,600.
+    /// Minimum seconds between extra reloads of an issuer's keys. A token signed with an unknown key triggers an extra reload, so the
+    /// minimum stops unauthenticated callers from flooding the issuer with requests. The value must be from 1 to 3,600.
     /// </summary>
     /// <value>The default is 10.</value>
     [Range(1, 3_600)]
     public double RetrySeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which an issuer's cached keys are trusted while they cannot be reloaded. After this time, requests with the issuer's
-    /// tokens get 503. Must be more than <c>Security:Jwt:RefreshSeconds</c> and at most 604,800.
+    /// Seconds for which an issuer's cached keys are trusted while they cannot be reloaded. If the keys cannot be reloaded for longer,
+    /// requests with the issuer's tokens get HTTP 503. The value must be more than <c>Security:Jwt:RefreshSeconds</c> and at most 604,800.
     /// </summary>
     /// <value>The default is 3,600.</value>
     [Range(0, 604_800)]
     public double StaleSeconds { get; set; } = 3600;
 
-    /// <summary>Timeout in seconds for loading an issuer's keys. 1 to 60.</summary>
+    /// <summary>Timeout in seconds for loading an issuer's keys. The value must be from 1 to 60.</summary>
     /// <value>The default is 10.</value>
     [Range(1, 60)]
     public double TimeoutSeconds { get; set; } = 10;
 
-    /// <summary>Maximum verified tokens cached to skip signature checks, about 500 bytes each. 1 to 1,000,000.</summary>
+    /// <summary>
+    /// Maximum number of verified tokens that a silo caches, so that their signatures need not be checked again. Each cached token uses
+    /// about 500 bytes. The value must be from 1 to 1,000,000.
+    /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(1, 1_000_000)]
     public int CachedTokens { get; set; } = 10_000;
