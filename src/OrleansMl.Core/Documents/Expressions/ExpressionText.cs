@@ -161,5 +161,5 @@ internal sealed class ExpressionText(string text, string what, int maxDepth)
             );
     }
 
-    private static bool IsNamePart(char c) => char.IsAsciiLetterOrDigit(c) || c is '_' or '.';
+    private static bool IsNamePart(char c) => char.IsLetterOrDigit(c) || c is '_' or '.';
 }
