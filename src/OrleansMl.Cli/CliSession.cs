@@ -10,7 +10,7 @@ namespace OrleansMl.Cli;
 internal sealed class CliSession : IDisposable
 {
     // What isn't a terminal has no width of its own; a table there must not be broken into lines.
-    private const int PlainWidth = 1000;
+    private const int PlainWidth = 1_000_000;
 
     private OrleansMlClient? _client;
 
