@@ -156,7 +156,7 @@ internal sealed class EvaluationAccumulator(
         if (Output.Threshold is { } threshold)
             yield return ThresholdTuning.Describe(Output.Name, threshold);
         if (!HasTrainedBaseline)
-            yield return "This model version has no baseline from training. Instead, the baseline is computed from the evaluated rows: it always predicts their most frequent class or their mean.";
+            yield return "This model version does not store the class frequencies or the mean of its training data. The baseline is therefore computed from the evaluated rows: it always predicts their most frequent class or their mean.";
     }
 
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>

@@ -230,7 +230,7 @@ internal sealed class Trainer : TrainingAttempt
     private IEnumerable<string> WorkerNotes()
     {
         if (_workers is { Count: var wanted } && _part.Of < wanted)
-            yield return $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started.";
+            yield return $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started or last resumed.";
         if (_part.Of > 1)
             yield return $"The training rows were divided among {_part.Of} workers. The training scores and the baseline's predictions are based on the first worker's {Tables.Train.Rows:N0} rows only. Validation and test rows were not divided.";
         if (_participation.Describe() is { } missed)
