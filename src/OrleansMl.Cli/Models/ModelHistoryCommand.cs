@@ -63,7 +63,7 @@ internal static class ModelHistoryCommand
                         $"{version.Version}",
                         $"{version.Parent}",
                         $"{version.Dataset}",
-                        Text(version.Score),
+                        Text(version.Score) + (version.IsScoredOnEvents ? " (events)" : ""),
                         Text(version.Forgetting),
                         .. brought.Select(rows =>
                             Text(
@@ -80,6 +80,11 @@ internal static class ModelHistoryCommand
                     ]
             )
         );
+
+        if (history.Versions.Any(version => version.IsScoredOnEvents))
+            session.Note(
+                "note: Scores marked (events) come from online learning and were not measured on the test rows. To compare such a version with the others, run oml evaluate."
+            );
     }
 
     private static string Text(double? value) =>

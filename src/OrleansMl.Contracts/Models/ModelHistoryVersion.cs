@@ -38,4 +38,8 @@ public sealed record ModelHistoryVersion
     /// </summary>
     [Id(6)]
     public IReadOnlyList<Training.EvaluationPart> Parts { get; init; } = [];
+
+    /// <summary>Whether the version comes from online learning, whose score is measured on events instead of test rows.</summary>
+    [Id(7)]
+    public bool IsScoredOnEvents { get; init; }
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Training.Continuing;
@@ -44,6 +45,7 @@ public static class ModelHistories
                 .. versions.Select(version =>
                 {
                     var judged = JudgeOf(version);
+                    var isOnline = IsOnline(version);
                     return new ModelHistoryVersion
                     {
                         Version = version.Id.Version,
@@ -52,7 +54,8 @@ public static class ModelHistories
                         CreatedAt = version.CreatedAt,
                         Score = Find(judged?.Metrics, metric),
                         Forgetting = Find(judged?.Metrics, forgetting),
-                        Parts = judged is null ? [] : PartsOf(version, judged),
+                        Parts = judged is null || isOnline ? [] : PartsOf(version, judged),
+                        IsScoredOnEvents = isOnline,
                     };
                 }),
             ],
@@ -103,6 +106,11 @@ public static class ModelHistories
     // Parts are numbered by the versions of the source, not by those of the rows joined with features.
     private static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
         version.Lineage.Data?.Source ?? version.Lineage.Dataset;
+
+    private static bool IsOnline(ModelVersionSnapshot version) =>
+        version.Lineage.Config is { } yaml
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Online is not null;
 
     private static Evaluation? JudgeOf(ModelVersionSnapshot version) =>
         Judges
