@@ -84,7 +84,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             var (every, events) = (_config.VersionEvery, _config.Events ?? long.MaxValue);
             // A version comes after the same events whatever interrupted: its run then knows it again.
             var most = Math.Min(every - (_learnt % every), events - _learnt);
-            most = Math.Min(most, Math.Max(1, _config.Window - (_learnt - _reported)));
+            most = Math.Min(most, _config.Window - (_learnt % _config.Window));
             var came = _events.Next(_position, (int)Math.Min(MostAtOnce, most), Observer.Stop);
             if (came.Rows.Count > 0)
                 Learn(came.Rows);
@@ -214,7 +214,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             _baseline.Add(tables.Train, places.AsSpan(start, count), scores);
         }
         _past.Add(tables.Train);
-        if (_learnt - _reported < _config.Window)
+        if (_learnt / _config.Window == _reported / _config.Window)
             return;
         _reported = _learnt;
         Observer.OnProgress(Progress, [Point("validation", _meter.EndInterval())]);

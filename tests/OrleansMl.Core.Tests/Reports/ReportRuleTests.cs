@@ -97,6 +97,20 @@ public sealed class ReportRuleTests
     }
 
     [Fact]
+    public void A_rule_can_name_a_group_with_non_ascii_letters()
+    {
+        var report = Report(null) with
+        {
+            Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>
+            {
+                ["performance"] = new Dictionary<string, double> { ["recall_gap_by_région"] = 0.01 },
+            },
+        };
+
+        Assert.True(Evaluate("performance.recall_gap_by_région <= 0.05", report).Holds);
+    }
+
+    [Fact]
     public void The_reference_lists_every_key_of_a_report_task() =>
         RepositoryFiles.AssertKeys("report.md", typeof(ReportDocument));
 

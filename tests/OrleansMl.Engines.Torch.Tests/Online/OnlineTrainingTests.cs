@@ -33,6 +33,11 @@ public sealed class OnlineTrainingTests : IDisposable
         Assert.Equal(3000 - 2, test.Examples);
         Assert.True(test.Metrics["accuracy"] > 0.93, $"{test.Metrics["accuracy"]}");
 
+        Assert.Equal(
+            Enumerable.Range(1, 15).Select(window => window * 200L),
+            observer.Points.Where(point => point.Series == "validation").Select(point => point.Step)
+        );
+
         var (path, events) = observer.Checkpoints[1];
         var rest = new Events(Person);
         using var later = new RecordingObserver();
