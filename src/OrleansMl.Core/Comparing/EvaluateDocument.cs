@@ -22,7 +22,10 @@ public record EvaluateDocument : IUsesResources
     public string? Against { get; init; }
 
     /// <summary>The rows.</summary>
-    [Key("The dataset on which both models are evaluated. If a promotion omits this key, its rules on report metrics use the rows of the newest report.", Unset = "the model's training dataset")]
+    [Key(
+        "The dataset on which both models are evaluated. If a promotion omits this key, its rules on report metrics use the rows of the newest report.",
+        Unset = "the model's training dataset"
+    )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Dataset { get; init; }
 

@@ -43,6 +43,12 @@ public sealed class LearningOnTests(ClusterFixture cluster, ITestOutputHelper ou
             ended.Evaluations[0].Metrics["accuracy"]
         );
         Assert.Equal(undisturbed.Weights, ended.Weights);
+
+        var history = await cluster.Client.Models.GetHistoryAsync(
+            "moons-live",
+            cancellationToken: Token
+        );
+        Assert.True(history.Versions[0] is { IsScoredOnEvents: true, Parts: [] });
     }
 
     [Fact]

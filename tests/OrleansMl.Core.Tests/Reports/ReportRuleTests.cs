@@ -103,7 +103,10 @@ public sealed class ReportRuleTests
         {
             Metrics = new Dictionary<string, IReadOnlyDictionary<string, double>>
             {
-                ["performance"] = new Dictionary<string, double> { ["recall_gap_by_région"] = 0.01 },
+                ["performance"] = new Dictionary<string, double>
+                {
+                    ["recall_gap_by_région"] = 0.01,
+                },
             },
         };
 

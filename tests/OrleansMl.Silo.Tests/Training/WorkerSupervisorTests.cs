@@ -62,6 +62,8 @@ public sealed class WorkerSupervisorTests
         Assert.Equal(processes, fixture.ProcessIds.Count);
         await using var kept = warm.Take(givesWay);
         Assert.Same(idle, kept);
+        await using var started = warm.Take(givesWay: false);
+        Assert.Equal(processes == 2, started is not null);
     }
 
     [Fact]
