@@ -1,8 +1,5 @@
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Performance;
-using OrleansMl.Core.Reports.Performance.Slices;
 
 namespace OrleansMl.Core.Models;
 
@@ -14,7 +11,7 @@ public sealed record ReportedMetric(string Section, string Name, bool OfChampion
 {
     /// <summary>The column of a group metric, as its name spells it; null for other metrics.</summary>
     internal string? Group =>
-        Section == ReportSections.Performance && Name.Split("_by_", 2) is [_, { Length: > 0 } name]
+        Section == GroupMetrics.Section && Name.Split("_by_", 2) is [_, { Length: > 0 } name]
             ? name
             : null;
 
@@ -79,14 +76,14 @@ public sealed record ReportedMetric(string Section, string Name, bool OfChampion
 
     private string DescribeSmallGroups(ReportSummary report) =>
         CountSmallGroups(report) is { } count and > 0
-            ? $"; {Plurals.Count(count, "group")} of '{Group}' had fewer than {SliceSearch.MinRows} rows and {(count == 1 ? "was" : "were")} left out"
+            ? $"; {Plurals.Count(count, "group")} of '{Group}' had fewer than {GroupMetrics.MinRows} rows and {(count == 1 ? "was" : "were")} left out"
             : "";
 
     /// <summary>Returns how many groups a report ignored; null if it is not grouped by the metric's column.</summary>
     private long? CountSmallGroups(ReportSummary report) =>
         Group is { } group
         && report.Metrics.TryGetValue(Section, out var metrics)
-        && metrics.TryGetValue(GroupScores.SmallGroupsMetric(group), out var count)
+        && metrics.TryGetValue(GroupMetrics.SmallGroups(group), out var count)
             ? (long)count
             : null;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Reports.Performance;
+using OrleansMl.Core.Models;
 
 namespace OrleansMl.Core.Reports;
 
@@ -66,7 +66,7 @@ public static class ReportRequests
         [
             .. groups
                 .Select(name =>
-                    columns.FirstOrDefault(column => GroupScores.NameOf(column) == name) ?? name
+                    columns.FirstOrDefault(column => GroupMetrics.NameOf(column) == name) ?? name
                 )
                 .Concat(earlier.OfType<ScalarNode>().Select(node => node.Text).Intersect(columns))
                 .Distinct()

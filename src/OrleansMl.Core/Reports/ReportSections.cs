@@ -1,10 +1,12 @@
+using OrleansMl.Core.Models;
+
 namespace OrleansMl.Core.Reports;
 
 /// <summary>The names of the sections, which prefix their metrics in promotion rules.</summary>
 public static class ReportSections
 {
     /// <summary>Scores, curves and slices.</summary>
-    public const string Performance = "performance";
+    public const string Performance = GroupMetrics.Section;
 
     /// <summary>Training diagnostics.</summary>
     public const string Debugging = "debugging";

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports.Performance.Slices;
 using OrleansMl.Core.Training.Metrics;
 
@@ -43,13 +44,6 @@ internal static class GroupScores
         (MetricNames.Precision, "predictive parity"),
     ];
 
-    /// <summary>Returns a column's name as the names of metrics spell it.</summary>
-    public static string NameOf(string column) =>
-        string.Concat(column.Select(c => char.IsLetterOrDigit(c) ? char.ToLowerInvariant(c) : '_'));
-
-    /// <summary>Returns the name of the metric that counts a column's ignored groups. Every report that groups by the column has it.</summary>
-    public static string SmallGroupsMetric(string column) => $"small_groups_by_{NameOf(column)}";
-
     public static void Write(ScoredRows scored, string column, SectionWriter section)
     {
         var rows = scored.Context.Evaluated;
@@ -71,20 +65,20 @@ internal static class GroupScores
             .OrderBy(group => group.Key)
             .Select(group => Score(scored, bins.Label(group.Key), [.. group]))
             .ToList();
-        var name = NameOf(column);
+        var name = GroupMetrics.NameOf(column);
 
         section.Add(Table(scored, column, name, groups));
         section.Add(Chart(scored, column, name, groups));
 
-        var large = groups.FindAll(group => group.Rows.Length >= SliceSearch.MinRows);
+        var large = groups.FindAll(group => group.Rows.Length >= GroupMetrics.MinRows);
         section.AddMetric(
-            SmallGroupsMetric(column),
-            $"Groups of {column} with fewer than {SliceSearch.MinRows} rows",
+            GroupMetrics.SmallGroups(column),
+            $"Groups of {column} with fewer than {GroupMetrics.MinRows} rows",
             groups.Count - large.Count
         );
         if (large.Count < groups.Count)
             section.AddNote(
-                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {SliceSearch.MinRows} rows, so the worst-group and gap metrics ignore them."
+                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {GroupMetrics.MinRows} rows, so the worst-group and gap metrics ignore them."
             );
         if (large.Count == 0)
             return;
@@ -126,7 +120,7 @@ internal static class GroupScores
                     ? $", ignoring {groups.Count - rates.Count} of {groups.Count} groups where it is undefined"
                     : "";
             section.AddMetric(
-                $"{metric}_gap_by_{NameOf(column)}",
+                $"{metric}_gap_by_{GroupMetrics.NameOf(column)}",
                 $"Largest {metric} gap by {column}: {criterion}{ignored}",
                 rates.Count > 1 ? rates.Max() - rates.Min() : double.NaN,
                 higherIsBetter: false

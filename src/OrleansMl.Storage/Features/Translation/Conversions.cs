@@ -34,7 +34,7 @@ internal static class Conversions
         return number.Type is SqlType.Integer
             ? number
             : throw new SqlExpressionException(
-                $"{user} needs a whole number, got {value.TypeName}; convert it with CAST(… AS BIGINT)"
+                $"{user} needs an integer, got {value.TypeName}; convert it with CAST(… AS BIGINT)"
             );
     }
 
