@@ -94,14 +94,15 @@ internal sealed partial class WorkRunner(
         CancellationToken cancellationToken
     )
     {
-        // A pool that failed before it stored the attempt's number repeats the call.
+        // A pool that failed before it stored the attempt's number repeats the call, possibly before the first call has returned.
+        Running? earlier;
         lock (_lock)
+            earlier = _running.GetValueOrDefault(work);
+        if (earlier is not null && earlier.LeaseId == leaseId)
         {
-            if (
-                _running.GetValueOrDefault(work) is { Attempt: > 0 } started
-                && started.LeaseId == leaseId
-            )
-                return started.Attempt;
+            await earlier.StartReturned.Task.WaitAsync(cancellationToken);
+            if (earlier.Attempt > 0)
+                return earlier.Attempt;
         }
 
         var running = await OccupyAsync(work, slots);
@@ -123,6 +124,10 @@ internal sealed partial class WorkRunner(
         {
             End(work, running);
             throw;
+        }
+        finally
+        {
+            running.StartReturned.SetResult();
         }
     }
 
@@ -299,6 +304,9 @@ internal sealed partial class WorkRunner(
         public int Attempt { get; set; }
 
         public string? LeaseId { get; set; }
+
+        public TaskCompletionSource StartReturned { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource Ended { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
