@@ -19,8 +19,8 @@ internal sealed class SiloHealth(ISiloStatusOracle membership, WorkerSupervisor 
             supervisor.Draining ? HealthCheckResult.Unhealthy("The silo is leaving the cluster.")
             : membership.CurrentStatus != SiloStatus.Active
                 ? HealthCheckResult.Unhealthy(
-                    $"The silo is {membership.CurrentStatus}, expected Active."
+                    $"The silo's status is {membership.CurrentStatus}, expected Active."
                 )
-            : HealthCheckResult.Healthy("An active member of the cluster.")
+            : HealthCheckResult.Healthy("The silo is an active member of the cluster.")
         );
 }

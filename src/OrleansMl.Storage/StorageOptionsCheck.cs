@@ -29,7 +29,7 @@ internal static class StorageOptionsCheck
             Uri.TryCreate(root, UriKind.Absolute, out var uri)
             && uri is { Query: "", Fragment: "", Scheme: not ("mlflow-artifacts" or "runs") };
         if (root.Length > 0 && !isValid)
-            yield return $"Storage:Tracking:DefaultArtifactRoot is '{root}': expected a storage URI such as s3://bucket/path, without a query, or none.";
+            yield return $"Storage:Tracking:DefaultArtifactRoot is '{root}': expected a storage URI such as s3://bucket/path, without a query string. You can also leave the option unset.";
     }
 
     private static IEnumerable<string> OfDatabase(DatabaseOptions database)
@@ -98,6 +98,6 @@ internal static class StorageOptionsCheck
                 yield return $"{Key}:S3:Endpoint is '{artifacts.S3.Endpoint}': expected an absolute http or https address.";
         }
         if (artifacts.Peers.Secret.Length is > 0 and < MinSecretLength)
-            yield return $"{Key}:Peers:Secret has {artifacts.Peers.Secret.Length} characters: expected at least {MinSecretLength}, or none.";
+            yield return $"{Key}:Peers:Secret has {artifacts.Peers.Secret.Length} characters: expected at least {MinSecretLength}. You can also leave the secret unset.";
     }
 }

@@ -115,7 +115,7 @@ internal static class InferenceEndpoints
                 .TakesBody(typeof(Stream), InferenceResponder.OctetStream)
                 .TakesHeader(
                     InferenceResponder.HeaderLength,
-                    "Length in bytes of the JSON at the start of a binary body; 0 means that the whole body is the model's only input.",
+                    "Length in bytes of the JSON that precedes the binary tensors in the body. Use 0 if the body has no JSON and holds just the raw bytes of a single input.",
                     JsonSchemaType.Integer
                 )
                 .Produces<InferAnswer>(

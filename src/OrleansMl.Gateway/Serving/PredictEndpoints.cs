@@ -17,13 +17,13 @@ namespace OrleansMl.Gateway.Serving;
 internal static class PredictEndpoints
 {
     private const string TargetHelp =
-        "The ground-truth column. It is skipped when columns are matched to an imported model's input by position.";
+        "The ground-truth column. If an imported model takes its input columns by position, this column is not passed to the model.";
 
     private const string UnmonitoredHelp =
-        "If true, monitoring and the payload log skip the rows. Has no effect without the train permission.";
+        "If true, this request's rows are left out of monitoring and the payload log. This works only if the caller has the 'train' permission.";
 
     private const string ExplainHelp =
-        "Adds each input's contribution to the prediction. Either a method (occlusion, shapley or shapley-sampling), or the JSON object of parameters.explain.";
+        "Also returns how much each input contributed to the prediction. Pass the name of a method: occlusion, shapley or shapley-sampling. For more options, pass a JSON object in the same format as 'parameters.explain' in a request body.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {

@@ -23,7 +23,7 @@ internal static class RawInferenceRequest
         TensorSignature[] inputs = [.. signature.Inputs.Where(input => !input.Optional)];
         if (inputs is not [var input])
             throw Invalid(
-                $"the model has {inputs.Length} inputs, but a raw body can hold only one; send JSON, optionally followed by binary tensors."
+                $"the model has {inputs.Length} inputs, but a raw binary request can hold only one. Send JSON, optionally followed by binary tensors."
             );
         var size =
             TensorDatatypes.SizeOf(input.Datatype)
@@ -77,7 +77,7 @@ internal static class RawInferenceRequest
                 open = i;
             else
                 throw Invalid(
-                    $"input '{input.Name}' of shape [{string.Join(", ", input.Shape)}] has more than one variable dimension in addition to the batch dimension; send JSON with an explicit shape."
+                    $"input '{input.Name}' of shape [{string.Join(", ", input.Shape)}] has more than one variable dimension in addition to the batch dimension. Its shape cannot be inferred from raw bytes, so send JSON with an explicit shape."
                 );
         }
         if (open >= 0 && known > 0 && elements % known == 0)

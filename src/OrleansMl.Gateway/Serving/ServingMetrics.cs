@@ -21,7 +21,7 @@ internal sealed class ServingMetrics(IMeterFactory meters, TimeProvider time)
         .CreateHistogram<double>(
             "oml.gateway.inference.duration",
             "s",
-            "Prediction latency from the request's arrival to the end of the response, by model, version and outcome."
+            "Prediction latency, from the request's arrival to the end of the response, by model, version and outcome."
         );
 
     // The tags of a version, made once: one set for each outcome.

@@ -32,17 +32,17 @@ internal static class TrafficEndpoints
             .WithSummary("Compare two versions with significance tests")
             .TakesQuery(
                 "baseline",
-                "The baseline version number; default: the stable version if there is a canary, otherwise the oldest version in the experiment.",
+                "The baseline version number. In a canary rollout, the default is the stable version. Otherwise, the default is the oldest version in the experiment.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
                 "candidate",
-                "The candidate version number; default: the canary, otherwise the newest version in the experiment.",
+                "The candidate version number. In a canary rollout, the default is the version being rolled out. Otherwise, the default is the newest version in the experiment.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
                 "confidence",
-                "Confidence level of the tests, between 0 and 1.",
+                "Confidence level of the significance tests, from 0.5 to 0.9999.",
                 JsonSchemaType.Number
             );
         models

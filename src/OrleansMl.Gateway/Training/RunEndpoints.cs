@@ -48,7 +48,7 @@ internal static class RunEndpoints
             .WithSummary("Submit a training run")
             .TakesQuery(
                 "runId",
-                "A run ID chosen by the caller; repeating it returns the same run."
+                "A run ID of your choice. If you repeat the request with the same ID, you get the existing run."
             )
             .TakesPriority()
             .TakesQuery(
@@ -58,7 +58,7 @@ internal static class RunEndpoints
             )
             .TakesQuery(
                 "sanity",
-                "Whether to fit a handful of rows first, and to fail the run if the configuration cannot; default false.",
+                "Whether to start with a sanity check, which fails the run if the model cannot fit a handful of rows; default false.",
                 JsonSchemaType.Boolean
             )
             .Accepts<string>("application/json", DocumentText.AllTypes)
@@ -88,10 +88,10 @@ internal static class RunEndpoints
         runs.MapGet("/{id}", FindAsync).WithSummary("Show a run");
         runs.MapGet("/{id}/metrics", MetricsAsync)
             .WithSummary("List a run's metric points by step")
-            .TakesQuery("series", "step, train, validation or test; default: all.")
+            .TakesQuery("series", "The metric series to return: 'step', 'train', 'validation' or 'test'; default: all.")
             .TakesQuery(
                 "limit",
-                "Maximum number of points; default 1,000.",
+                "Maximum number of metric points to return; default 1,000.",
                 JsonSchemaType.Integer
             );
         runs.MapGet("/{id}/tensorboard", ExportAsync)

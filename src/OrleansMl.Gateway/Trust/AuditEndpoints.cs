@@ -31,8 +31,8 @@ internal static class AuditEndpoints
             .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
             .TakesQuery("request", "Only actions of the request with this ID.")
             .TakesQuery("outcome", "Only records with this outcome, such as done or failed.")
-            .TakesQuery("from", "Only from this time on, ISO 8601.")
-            .TakesQuery("to", "Only before this time, ISO 8601.")
+            .TakesQuery("from", "Only records at or after this time (ISO 8601).")
+            .TakesQuery("to", "Only records before this time (ISO 8601).")
             .TakesQuery(
                 "before",
                 "Only records older than the one with this ID, for paging.",

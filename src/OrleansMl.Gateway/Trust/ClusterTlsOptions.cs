@@ -1,9 +1,9 @@
 namespace OrleansMl.Gateway.Trust;
 
 /// <summary>
-/// Mutual TLS on the Orleans ports. Each certificate must be valid, be issued by the cluster's CA, and have its role as the subject's
-/// OU: <c>silo</c>, or <c>client</c> on the client port. Host names are not checked. Enable it on all silos or none. Changed files
-/// are reloaded before the next handshake. Section <c>Security:ClusterTls</c>.
+/// Mutual TLS on the Orleans ports. Each certificate must be valid and issued by the cluster's CA. The organizational unit (OU) in its
+/// subject must be <c>silo</c>. On the client port, the OU may be <c>client</c>. Host names are not checked. Enable mutual TLS on all silos
+/// or none. Changed certificate files are reloaded before the next handshake. Section <c>Security:ClusterTls</c>.
 /// </summary>
 public sealed class ClusterTlsOptions
 {
@@ -25,6 +25,6 @@ public sealed class ClusterTlsOptions
     /// </summary>
     public string? Authority { get; set; }
 
-    /// <summary>Whether it is on.</summary>
+    /// <summary>Whether mutual TLS is enabled.</summary>
     public bool IsConfigured() => !string.IsNullOrEmpty(Certificate);
 }

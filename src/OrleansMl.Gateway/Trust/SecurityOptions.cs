@@ -16,8 +16,8 @@ public sealed class SecurityOptions : ICheckedOptions
     /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each. The API keys themselves are never stored in the configuration.
     /// To name the caller in change histories, put a name before the digest (<c>ci:9f86…</c>). To give the key roles, append them to the
     /// digest (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. If neither API keys nor
-    /// <c>Security:Jwt:Issuers</c> are configured, the silo accepts only calls from the same machine (loopback). A silo without any
-    /// authentication does not start if it is configured to listen on a non-loopback address.
+    /// <c>Security:Jwt:Issuers</c> are configured, the silo accepts only calls from the same machine (loopback). In that case, the silo
+    /// must listen on a loopback address, or it fails to start.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> ApiKeys { get; set; } = [];
@@ -25,7 +25,7 @@ public sealed class SecurityOptions : ICheckedOptions
     /// <summary>Identity provider tokens, accepted in addition to API keys.</summary>
     public JwtOptions Jwt { get; set; } = new();
 
-    /// <summary>TLS of the HTTP port, for a <c>Silo:Url</c> with https.</summary>
+    /// <summary>TLS settings for the HTTP port, used when <c>Silo:Url</c> is an https address.</summary>
     public TlsOptions Tls { get; set; } = new();
 
     /// <summary>Mutual TLS between silos and with Orleans clients.</summary>
@@ -40,7 +40,7 @@ public sealed class SecurityOptions : ICheckedOptions
         for (var i = 0; i < ApiKeys.Count; i++)
         {
             if (!ConfiguredKeys.TryParse(ApiKeys[i], out _))
-                yield return $"{nameof(ApiKeys)}:{i}: expected the SHA-256 digest of a key as 64 hexadecimal digits, optionally prefixed with 'name:' and followed by roles such as '+shop:trainer'.";
+                yield return $"{nameof(ApiKeys)}:{i}: expected the SHA-256 digest of a key as 64 hexadecimal digits. You may add a name and roles, as in 'ci:DIGEST+shop:trainer'.";
         }
         foreach (var problem in DeclaredRanges.Problems(Jwt, $"{nameof(Jwt)}:"))
             yield return problem;

@@ -45,17 +45,17 @@ internal static class WorkEndpoints
             .WithName("submitWork")
             .TakesQuery(
                 "workId",
-                "A task ID chosen by the caller; repeating it returns the same task."
+                "A task ID of your choice. If you repeat the request with the same ID, you get the existing task."
             )
             .TakesPriority()
             .TakesQuery(
                 "keepSeconds",
-                "Retention after the task ends, in seconds; the default depends on the kind.",
+                "Seconds to keep the task after it ends; the default depends on the kind of task.",
                 JsonSchemaType.Integer
             )
             .TakesQuery(
                 "accelerator",
-                "Run on a training silo's compute slot with this accelerator: auto, cpu or cuda. By default, the task takes no compute slot and runs on any silo that has capacity for this kind of task."
+                "Reserves a compute slot (a training device) of this type for the task: auto, cpu or cuda. By default, the task takes no compute slot and runs on any silo that has capacity for this kind of task."
             )
             .TakesQuery(
                 "again",
@@ -75,7 +75,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "seen",
-                "The last revision that you received. The server delays its response until the revision changes, or for about 15 seconds.",
+                "For long polling: the revision number of the task status that you last received. The server waits up to about 15 seconds for a newer revision before it responds.",
                 JsonSchemaType.Integer
             );
         work.MapPost(

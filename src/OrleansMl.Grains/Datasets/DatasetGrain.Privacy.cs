@@ -107,7 +107,7 @@ internal sealed partial class DatasetGrain
         var state = _state.Current;
         if (state.Expectations is not null)
             throw new ConflictException(
-                $"Dataset '{Name}' cannot be made private while it has expectations, because their validation reports would reveal its rows. Remove the expectations with 'oml dataset expect {Name} --nothing', and try again."
+                $"Dataset '{Name}' cannot be made private while it has expectations (data validation rules), because validation reports would reveal the data. Remove the expectations with 'oml dataset expect {Name} --nothing', and try again."
             );
 
         HashSet<string> charged = [.. (state.Privacy?.Charges ?? []).Select(c => $"run/{c.Run}")];

@@ -20,7 +20,7 @@ public sealed class DatasetOptions
     public int HoldLimit { get; set; } = 50_000;
 
     /// <summary>
-    /// Number of recent changes to a dataset whose responses are kept, so that a retried request gets the same response. Default 200.
+    /// Number of recent write requests that are remembered for each dataset, so that a retry gets the original response. Default 200.
     /// </summary>
     [Range(16, 10_000)]
     public int RecentCommands { get; set; } = 200;

@@ -200,7 +200,7 @@ internal sealed class FlowGrain(
             : GetBackfillTimes(backfill);
         if (found.Count is 0 or > BackfillDocument.MostRuns)
             throw new InvalidInputException(
-                $"The backfill range is {(found.Count == 0 ? "empty" : "too large")}. It must contain 1 to {BackfillDocument.MostRuns} dataset versions or scheduled run times."
+                $"The backfill range is {(found.Count == 0 ? "empty" : "too large")}. A backfill must have 1 to {BackfillDocument.MostRuns} runs, one for each dataset version or scheduled time in the range."
             );
 
         List<BackfillTrigger> runs =

@@ -48,7 +48,7 @@ internal sealed partial class ModelGrain
                 Promoted = false,
                 Previous = previous,
                 Reason =
-                    $"{waiting} cannot be checked until the version's report is ready. A task will compute the report and then decide on the promotion. To follow the task, run: oml work watch {task}",
+                    $"{waiting} cannot be checked until the version's report is ready. A background task will compute the report and then decide whether to promote the version. To follow the task, run: oml work watch {task}",
             },
             new DeferredPromotion
             {

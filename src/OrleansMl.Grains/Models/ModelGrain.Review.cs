@@ -83,7 +83,7 @@ internal sealed partial class ModelGrain
         var proposal =
             FindProposal(version)
             ?? throw new NotFoundException(
-                $"{Name}@{version} has not been proposed; run 'oml model propose {Name}@{version}' first."
+                $"{Name}@{version} has not been proposed for approval; run 'oml model propose {Name}@{version}' first."
             );
 
         if (proposal.IsApproved == isApproved)

@@ -23,7 +23,7 @@ public sealed class ModelOptions
     public int AliasLimit { get; set; } = 64;
 
     /// <summary>
-    /// Number of recent changes to a model whose responses are kept, so that a retried request gets the same response. Default 1,000.
+    /// Number of recent write requests that are remembered for each model, so that a retry gets the original response. Default 1,000.
     /// </summary>
     [Range(16, 100_000)]
     public int RecentCommands { get; set; } = 1_000;

@@ -14,7 +14,8 @@ public sealed class ScheduleOptions
 
     /// <summary>
     /// Maximum number of schedules in the cluster. The limit also bounds how many schedules can fire at once. A request to create a
-    /// schedule beyond the limit is rejected. Schedules that are created at the same moment may exceed the limit slightly. Default 1,000.
+    /// schedule beyond the limit is rejected. If several schedules are created at once, the total may exceed the limit slightly. Default
+    /// 1,000.
     /// </summary>
     [Range(0, 1_000_000)]
     public int Limit { get; set; } = 1_000;
@@ -31,8 +32,8 @@ public sealed class ScheduleOptions
     public int History { get; set; } = 100;
 
     /// <summary>
-    /// Maximum attempts, a minute apart, to submit a scheduled job while the model, data or job queue is unavailable. If all attempts fail,
-    /// that firing of the schedule fails. Default 10.
+    /// Maximum number of attempts to submit a scheduled job. If the model, data or job queue is unavailable, the schedule tries again every
+    /// minute. If all attempts fail, that scheduled run fails. Default 10.
     /// </summary>
     [Range(1, 10_000)]
     [EarlierName("SubmitTries")]

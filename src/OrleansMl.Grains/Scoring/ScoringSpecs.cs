@@ -30,7 +30,7 @@ internal static class ScoringSpecs
 
         if (spec.Request is null == spec.Dataset is null)
             throw new InvalidInputException(
-                $"job '{id}': expected a request or a dataset, got {(spec.Request is null ? "neither" : "both")}."
+                $"job '{id}': expected either an inference request or a dataset to score, got {(spec.Request is null ? "neither" : "both")}."
             );
         if (spec.Request is not null && (spec.Output is not null || spec.Keep.Count > 0))
             throw new InvalidInputException(
@@ -53,7 +53,7 @@ internal static class ScoringSpecs
             throw new InvalidInputException($"job '{id}': the input has no rows.");
         if (spec.Rows > (long)spec.ChunkRows * maxChunks)
             throw new InvalidInputException(
-                $"job '{id}': the input has {spec.Rows} rows, but a job can have at most {maxChunks} chunks ({ScoringOptions.Section}:{nameof(ScoringOptions.MaxChunks)}) of {spec.ChunkRows} rows. Increase 'chunk_rows' or the chunk limit."
+                $"job '{id}': the input has {spec.Rows} rows, but a job can have at most {maxChunks} chunks of {spec.ChunkRows} rows each. Increase 'chunk_rows' or the chunk limit ({ScoringOptions.Section}:{nameof(ScoringOptions.MaxChunks)})."
             );
 
         if (spec.KeepFor < TimeSpan.FromMinutes(1) || spec.KeepFor > TimeSpan.FromDays(3_650))

@@ -26,7 +26,7 @@ internal sealed class ModelInferenceGrain(ModelPredictor models, ModelSignatures
     {
         if (key?.Length > MaxKeyLength)
             throw new InvalidInputException(
-                $"The request's key has {key.Length} characters, but the limit is {MaxKeyLength}."
+                $"The request's routing key has {key.Length} characters, but the limit is {MaxKeyLength}."
             );
         return await models.PredictAsync(Call(reference, key), request, cancellationToken);
     }

@@ -19,8 +19,8 @@ public sealed class TrainingRunOptions
     public TimeSpan ProgressWritePeriod { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Maximum number of times that a run may be interrupted by a silo shutdown or failure. Attempts that are interrupted by a silo
-    /// shutdown or failure do not count towards the run's <c>max_attempts</c>. Default 1,000.
+    /// Maximum number of times that a run may be interrupted by a silo shutdown or failure. These interruptions do not count towards the
+    /// run's <c>max_attempts</c>. Default 1,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int MaxLostAttempts { get; set; } = 1_000;

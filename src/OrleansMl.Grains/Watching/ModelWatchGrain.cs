@@ -66,7 +66,7 @@ internal sealed partial class ModelWatchGrain(
             return new WatchReceipt { DurableThrough = long.MaxValue, Taken = false };
         if (report.Windows.FirstOrDefault(w => !WatchCounts.Fit(w, profile)) is { } mismatched)
             throw new InvalidInputException(
-                $"The monitoring statistics reported for {profile.Version} (time window {mismatched.Window}) do not match the features and bins of its monitoring profile {profile.Key}."
+                $"The monitoring statistics reported for {profile.Version} have the wrong features or histogram bins in time window {mismatched.Window}. They must match the monitoring profile {profile.Key}."
             );
 
         if (!_open.TryGetValue(report.Version, out var open) || open.Profile.Key != profile.Key)

@@ -19,8 +19,9 @@ public sealed class TrainingPoolOptions
     public int QueueLimit { get; set; } = 1_000;
 
     /// <summary>
-    /// Time after which a task loses its slot unless the slot's silo renews the lease. A shorter time resumes work sooner after a silo
-    /// failure, but can make a slow silo lose its work. Keep the value at several times <c>Workers:SlotReportSeconds</c>. Default 10 s.
+    /// How long a task's lease on a compute slot lasts. If the silo does not renew the lease in time, the task loses the slot. A shorter
+    /// time resumes work sooner after a silo failure, but can make a slow silo lose its work. Keep the value at several times
+    /// <c>Workers:SlotReportSeconds</c>. Default 10 s.
     /// </summary>
     [Range(1, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
@@ -44,7 +45,8 @@ public sealed class TrainingPoolOptions
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Delay after an attempt fails to start. During this delay, the run is not retried and the slot gets no other task. Default 3 s.
+    /// How long to wait before retrying a run that failed to start on a compute slot. The slot gets no other task during this time. Default
+    /// 3 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan StartRetryDelay { get; set; } = TimeSpan.FromSeconds(3);

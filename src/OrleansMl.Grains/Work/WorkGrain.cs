@@ -383,7 +383,7 @@ internal sealed partial class WorkGrain(
     {
         if (json is { Length: > MaxJsonLength })
             throw new InvalidInputException(
-                $"task '{Id}': expected a {what} of at most {MaxJsonLength} characters, got {json.Length}; store the rest as a file."
+                $"task '{Id}': expected a {what} of at most {MaxJsonLength} characters, got {json.Length}. Store large content in a file instead."
             );
     }
 

@@ -84,7 +84,7 @@ internal sealed class CheckpointWatcher
                     ? $"{Path.GetFileName(open[0])} is still open for writing"
                     : "its files keep changing";
             _node.Session.Log.Note(
-                $"The checkpoint folder has not been saved for a minute, because {reason}. Keep logs elsewhere, and save less often."
+                $"The checkpoint folder has not been saved for a minute, because {reason}. Keep log files out of this folder, and write checkpoints less often."
             );
         }
     }

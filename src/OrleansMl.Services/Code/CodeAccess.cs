@@ -33,7 +33,7 @@ public sealed class CodeAccess(
         var owner = string.IsNullOrEmpty(json) ? null : TaskOwner.FromJson(json);
         if (owner?.ToGrant().Has(Permission.RunCode, project) is not true)
             throw new AccessRefusedException(
-                $"'{name}' runs code, so the caller needs one of these roles in project '{project}': {RolePermissions.RolesWith(Permission.RunCode)}. Code can never be submitted with a running task's token or in a cross-site browser request."
+                $"'{name}' runs code, so the caller needs one of these roles in project '{project}': {RolePermissions.RolesWith(Permission.RunCode)}. Regardless of roles, a running task cannot use its token to submit code. Cross-site browser requests cannot submit code either."
             );
 
         owner.RequireValidKey(keys, time.GetUtcNow());

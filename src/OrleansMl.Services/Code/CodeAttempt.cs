@@ -208,7 +208,7 @@ internal sealed class CodeAttempt(
             )
         )
             Log.Note(
-                $"Workers on several silos wrote {versions.Key}; only the copy from the lowest-ranked worker is kept."
+                $"Workers on several silos wrote {versions.Key}; only the copy from the worker with the lowest rank number is kept."
             );
         return byName.ConvertAll(files => files.First());
     }

@@ -9,7 +9,7 @@ internal sealed record CodeLimits(TimeSpan Time, long MemoryBytes, int Processes
 {
     public string? CheckTime(TimeSpan elapsed) =>
         elapsed > Time
-            ? $"The code exceeded its time limit of {DurationText.Format(Time)} and was stopped. Raise 'timeout', up to the silo's Code:MaxSeconds."
+            ? $"The code exceeded its time limit of {DurationText.Format(Time)} and was stopped. Raise 'timeout'. Its maximum is set by the silo option Code:MaxSeconds."
             : null;
 
     public string? CheckProcesses(ProcessTree tree)
@@ -21,7 +21,7 @@ internal sealed record CodeLimits(TimeSpan Time, long MemoryBytes, int Processes
         if (processes.Sum(process => process.ResidentBytes) <= MemoryBytes)
             return null;
         return ProcessTree.MeasureMemory(processes) is var used && used > MemoryBytes
-            ? $"The code exceeded its memory limit of {ByteSize.Format(MemoryBytes)} and was killed; it used {ByteSize.Format(used)}. Raise 'memory', up to the silo's Code:MaxMemoryBytes."
+            ? $"The code exceeded its memory limit of {ByteSize.Format(MemoryBytes)} and was killed; it used {ByteSize.Format(used)}. Raise 'memory'. Its maximum is set by the silo option Code:MaxMemoryBytes."
             : null;
     }
 

@@ -85,7 +85,7 @@ internal static class CodeVariables
                 ? $"{number}"
                 : visible.ElementAtOrDefault(number)
                     ?? throw new UnavailableException(
-                        $"The silo's CUDA_VISIBLE_DEVICES hides the GPU of slot {slot}."
+                        $"Slot {slot} needs a GPU that is not listed in the silo's CUDA_VISIBLE_DEVICES."
                     ),
         ];
     }

@@ -249,7 +249,7 @@ public sealed class PromoteWork(
         if (SignatureChanges.FindOtherColumns(served.Signature, next.Signature) is { } misread)
             return (
                 true,
-                $"However, version {id.Version} {misread}, so callers of version {holder} could get wrong predictions. When callers are ready, run: oml model alias {id.Name} {alias} {id.Version}"
+                $"However, version {id.Version} {misread}, so callers of version {holder} could get wrong predictions. Once those callers are ready for the new inputs, run: oml model alias {id.Name} {alias} {id.Version}"
             );
         return SignatureChanges.Find(served.Signature, next.Signature) is { } change
             ? (

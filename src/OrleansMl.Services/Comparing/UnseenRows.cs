@@ -41,7 +41,7 @@ internal static class UnseenRows
 
             if (document.Dataset is not null)
                 throw new InvalidInputException(
-                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, so a comparison on those rows would be biased. The dataset is split by the time column '{time}', so newer dataset versions use older test rows for training. Set 'dataset' to {trained.Dataset.Id} or a later version, or omit 'dataset'."
+                    $"dataset: {model.Id} was trained on test rows of {rows.Id}, so a comparison on those rows would be biased. The dataset is split by the time column '{time}', so old test rows become training rows as newer data is added. Set 'dataset' to {trained.Dataset.Id} or a later version, or omit 'dataset'."
                 );
             rows = trained.Dataset;
         }
@@ -65,7 +65,7 @@ internal static class UnseenRows
             && Warn(model, rows) is { } warning
         )
             throw new InvalidInputException(
-                $"dataset: {warning} If the model was not fitted on the split '{document.Split}', set 'dataset' to {rows.Id}."
+                $"dataset: {warning} If you are sure that the model never saw the split '{document.Split}', confirm this by setting 'dataset' to {rows.Id}."
             );
     }
 
@@ -73,6 +73,6 @@ internal static class UnseenRows
     public static string? Warn(ModelVersionSnapshot model, DatasetManifest rows) =>
         model.Lineage is { Run: null, Config: null, Dataset: { } trained }
         && trained.Name == rows.Id.Name
-            ? $"{model.Id} was trained outside the cluster on {trained}, so the evaluated rows of {rows.Id} may be training rows, on which an overfitted model scores too well. Use a separate hold-out dataset: set 'dataset' to its name and 'split' to 'all'."
+            ? $"{model.Id} was trained outside the cluster on {trained}, so the evaluated rows of {rows.Id} may be training rows. The scores may therefore be too optimistic. Use a separate hold-out dataset: set 'dataset' to its name and 'split' to 'all'."
             : null;
 }

@@ -100,7 +100,7 @@ internal sealed class BlockingPlan(
 
         _shards.RemoveAll(part => part.Import == number);
         _changes.Add($"without the rows of {version.Id}");
-        _notes.Add($"Its {rows:#,0} rows were removed from the dataset.");
+        _notes.Add($"This version's {rows:#,0} rows were removed from the dataset.");
         if (version.Parent is not null)
             return;
 
@@ -172,13 +172,13 @@ internal sealed class BlockingPlan(
     {
         var number = version.Id.Version;
         if (_shards.Exists(part => part.Import == number))
-            return "Its rows are already in the dataset.";
+            return "This version's rows are already in the dataset.";
         if (
             _shards is [{ Import: var first }, ..]
             && first > number
             && await GetAsync(first, cancellationToken) is not { Parent: not null }
         )
-            return $"Its rows were not added, because {Id(first)} replaced all rows of the dataset later.";
+            return $"This version's rows were not added, because a later version, {Id(first)}, replaced all rows of the dataset.";
         if (version.Parent is null)
             return null;
 
@@ -206,7 +206,7 @@ internal sealed class BlockingPlan(
                 cancellationToken
             );
             if (overlap.Shared == overlap.Rows)
-                return $"Its rows are already in the dataset: {Id(later.Key)} imported them again.";
+                return $"This version's rows are already in the dataset, because {Id(later.Key)} imported them again.";
             if (sharesFile || overlap.IsRepetition)
                 throw new ConflictException(
                     $"{version.Id} cannot be unblocked: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows were imported again by {Id(later.Key)}. After unblocking, those rows would appear twice. Block {Id(later.Key)} first, or append only the missing rows."
@@ -235,7 +235,7 @@ internal sealed class BlockingPlan(
     {
         if (dataset.Versions.Any(other => other > version.Id.Version && !_blocked.Contains(other)))
             throw new ConflictException(
-                $"To block or unblock {version.Id}, first block all later versions. The later versions also contain the events of this version ({version.Source})."
+                $"To block or unblock {version.Id}, first block all later versions. This version was built from a topic's events ({version.Source}), and the later versions contain those events too."
             );
     }
 

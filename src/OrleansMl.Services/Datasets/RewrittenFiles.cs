@@ -33,7 +33,7 @@ internal static class RewrittenFiles
             {
                 Kind = AnomalyKind.RepeatedRows,
                 Text =
-                    $"{file.Name} was rewritten, not extended: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows are already in {parent.Id}. Put the new rows into a new file. To replace the earlier rows instead, block the versions that imported them and unblock this version",
+                    $"{file.Name} was rewritten, not extended: {overlap.Shared:#,0} of its {overlap.Rows:#,0} rows are already in {parent.Id}. Put the new rows into a new file. To replace the earlier rows instead, first block the dataset versions that added them, then unblock this new version",
                 Figure = (double)overlap.Shared / overlap.Rows,
                 Blocks = true,
             };

@@ -4,8 +4,8 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Services.Events;
 
 /// <summary>
-/// Timeouts, retries and concurrency with which this silo processes events from topics, for subscriptions, flow triggers and outgoing
-/// bridges.
+/// How this silo consumes events from topics: timeouts, retries and concurrency. The settings apply to subscriptions, flow triggers and
+/// outgoing bridges.
 /// </summary>
 public sealed class EventConsumerOptions : ICheckedOptions
 {

@@ -145,7 +145,7 @@ public sealed class InferenceEventHandler(
             )
         {
             throw new InvalidInputException(
-                $"{error.Message} To ignore an event's other fields, list the model's inputs in the subscription, as input: {{ fields: {{ INPUT: FIELD, … }} }}. Then retry the dead letters.",
+                $"{error.Message} To send only some event fields to the model, add a mapping to the subscription: 'input: {{ fields: {{ INPUT: FIELD, … }} }}'. Then retry the failed events (dead letters).",
                 error
             );
         }

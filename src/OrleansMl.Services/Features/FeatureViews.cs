@@ -399,7 +399,7 @@ public sealed class FeatureViews(
                 || feature.Gap is not null
             )
                 throw new InvalidInputException(
-                    $"features: the feature '{feature.Name}' is in a derived view, so it cannot have an aggregation, window or gap. Define the feature in the source view {of.Id} instead."
+                    $"features: the feature '{feature.Name}' is in a derived view, so it cannot set 'aggregation', 'window' or 'gap'. Define the feature in the source view {of.Id} instead."
                 );
             expressions.Add(
                 schema.FirstOrDefault(column => column.Name == feature.Value) is { } column

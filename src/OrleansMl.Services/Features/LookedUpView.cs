@@ -49,7 +49,7 @@ internal sealed class LookedUpView(
                 ? "have a key that is not in the table"
                 : "have no value available at their timestamp";
             var own = _origin.OwnEventTime is { } column
-                ? $" The view appears to be computed from these rows. To prevent leakage, each row sees only events before its own '{column}'."
+                ? $" The feature view appears to be computed from the same rows that it is joined to. To prevent leakage, each row sees only events before its own timestamp in column '{column}'."
                 : "";
             return $"{source}: {Share(_counts[(int)FeatureStatus.Known])} of the rows have values"
                 + (unseen > 0 ? $", {Share(unseen)} {why}" : "")
@@ -108,7 +108,7 @@ internal sealed class LookedUpView(
                 (inRows is ColumnKind.Integer && inView is ColumnKind.Text)
                 || (inRows is ColumnKind.Text && inView is ColumnKind.Integer)
             )
-                return $" Warning: the key '{name}' holds {FeatureColumns.Describe(inRows)} in these rows but {FeatureColumns.Describe(inView)} in the view, and {unmatched} of the rows have a key that is not in the view. The integers may have lost leading zeros (007 became 7), so rows may get no features or those of another entity. Import both key columns as text (--column {name}=text), from files that still have the zeros.";
+                return $" Warning: the key '{name}' holds {FeatureColumns.Describe(inRows)} in these rows but {FeatureColumns.Describe(inView)} in the view. For {unmatched} of the rows, the view has no matching key. The integers may have lost leading zeros (007 became 7), so rows may get missing or wrong features. Import both key columns as text (--column {name}=text), from files that still have the zeros.";
         }
         return "";
     }

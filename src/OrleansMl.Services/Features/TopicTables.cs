@@ -190,7 +190,7 @@ public sealed class TopicTables(
     )
     {
         foreach (var column in widened)
-            yield return $"'{column.Name}' changed from integer to number, because an event has a value that is not an integer.";
+            yield return $"The type of column '{column.Name}' changed from integer to number, because an event has a value that is not an integer.";
         if (values.Unread > 0)
             yield return $"{values.Unread:N0} values could not be parsed and are treated as missing; the first is {values.FirstUnread}.";
     }

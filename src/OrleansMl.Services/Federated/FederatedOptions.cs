@@ -90,9 +90,10 @@ public sealed class FederatedOptions : ICheckedOptions
     public int MaxWorkAttempts { get; set; } = 60;
 
     /// <summary>
-    /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies devices for <c>secure.mode: active</c>. If the key is
-    /// set, silos verify each device's signature on arrival and reject invalid ones. Rejecting an invalid signature early prevents it from
-    /// reaching other devices, which would abort the round. By default, silos do not verify the signatures, and only the devices do.
+    /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies device identities. It is used by jobs that set
+    /// <c>secure.mode: active</c>. If the key is set, silos verify each device's signature on arrival and reject invalid ones. Without this
+    /// check, one invalid signature can reach the other devices and make them abort the round. By default, silos do not verify the
+    /// signatures, and only the devices do.
     /// </summary>
     public string DeviceAuthority { get; set; } = "";
 

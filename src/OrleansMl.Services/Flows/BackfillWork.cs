@@ -114,7 +114,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
         return state.Failed.Count == 0
             ? state
             : throw new InvalidInputException(
-                $"{state.Failed.Count} of {ask.Causes.Count} runs did not succeed. The first of them is run {state.Failed.First().Key}. Reason: {state.Failed.First().Value}"
+                $"{state.Failed.Count} of {ask.Causes.Count} runs did not succeed. The first unsuccessful one is run {state.Failed.First().Key}. Reason: {state.Failed.First().Value}"
             );
     }
 }

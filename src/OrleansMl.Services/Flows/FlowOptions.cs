@@ -26,8 +26,8 @@ public sealed class FlowOptions : ICheckedOptions
     public string NotifySecret { get; set; } = "";
 
     /// <summary>
-    /// The webhook URLs and secret of each project other than <c>default</c>, by its name. Projects have their own so that one cannot
-    /// send signed webhooks to another's receivers. Default: none.
+    /// Webhook URLs and secrets for projects other than <c>default</c>, keyed by project name. Separate settings prevent a project from
+    /// sending signed webhooks to another project's receivers. Default: none.
     /// </summary>
     public IDictionary<string, ProjectWebhookOptions> Projects { get; set; } =
         new Dictionary<string, ProjectWebhookOptions>();

@@ -21,7 +21,7 @@ public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels sto
         var notes = Merge(resolved, rows, manual);
         if (manual.Ties > 0)
             notes.Add(
-                $"Rows whose manual labels are tied and were not used: {manual.Ties:N0}. Resolve them in the review queue."
+                $"Rows on which annotators are evenly split: {manual.Ties:N0}. The manual labels of these rows were not used. Resolve the ties in the review queue."
             );
 
         return new HumanLabels(rows.Known, rows.Splits, manual.Revision, notes);
@@ -56,11 +56,11 @@ public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels sto
         List<string> notes = [];
         if (used.Count < manual.Labels.Count)
             notes.Add(
-                $"Manual labels that were ignored because their row is not in {resolved.Dataset.Id} or their class is not in {resolved.Id}: {manual.Labels.Count - used.Count:N0}."
+                $"Manual labels that were ignored: {manual.Labels.Count - used.Count:N0}. Either the labeled row is not in dataset {resolved.Dataset.Id}, or the class is not defined in {resolved.Id}."
             );
         if (matched > used.Count)
             notes.Add(
-                $"Some rows have the same key, so {used.Count:N0} manual labels apply to {matched:N0} rows."
+                $"Manual labels are matched to rows by key. Some rows have the same key, so {used.Count:N0} manual labels apply to {matched:N0} rows."
             );
         if (replaced > 0)
             notes.Add(

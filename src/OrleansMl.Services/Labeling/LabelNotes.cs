@@ -16,7 +16,7 @@ internal static class LabelNotes
             yield return DescribeUncovered(resolved, labels);
 
         if (LabelingColumns.LeftOut(resolved.Labeling) is { Count: > 0 } leftOut)
-            yield return $"Columns of votes and known labels are not copied, because they would reveal the label to a model: {VoteNotes.List(leftOut)}.";
+            yield return $"These columns were left out of the labeled dataset, because they hold votes or known labels and would leak the target: {VoteNotes.List(leftOut)}.";
 
         if (
             labels.Counts.Where(count => count.Value == 0).Select(count => count.Key).ToList() is
@@ -31,7 +31,7 @@ internal static class LabelNotes
     private static string DescribeUncovered(ResolvedLabeling resolved, RowLabels labels)
     {
         var rows =
-            $"{labels.UncoveredRows:N0} of {resolved.Dataset.Rows:N0} rows have neither a vote nor a label from people";
+            $"{labels.UncoveredRows:N0} of {resolved.Dataset.Rows:N0} rows have no human label and no vote from a labeling function";
         return labels.Unlabeled switch
         {
             UnlabeledRows.Keep => $"{rows}; their label columns are empty.",
@@ -49,6 +49,6 @@ internal static class LabelNotes
             .Count(row => human.Labels[row] >= 0 && human.Splits[row] == DatasetSplits.Test);
         return rows >= ProbabilisticLabels.MinHumanTestRows
             ? $"People labeled {rows:N0} test rows. The label model was not fitted to these labels. Test metrics will be computed on these rows only."
-            : $"People labeled {rows} of the test rows, and at least {ProbabilisticLabels.MinHumanTestRows} are needed to measure a model's true accuracy.";
+            : $"People labeled {rows} of the test rows. Measuring a model's true accuracy takes at least {ProbabilisticLabels.MinHumanTestRows} human-labeled test rows.";
     }
 }

@@ -55,7 +55,7 @@ public sealed class LabelingAnalyzer(HumanLabelReader humans, LabelingRowReader 
         ];
         if (perFunction < examples)
             notes.Add(
-                $"Examples are limited to {MaxExamples} in total. Choose one function to see more."
+                $"At most {MaxExamples} example rows are shown across all labeling functions. Select a single function to see more of its examples."
             );
 
         return analysis with

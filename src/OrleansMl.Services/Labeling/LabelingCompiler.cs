@@ -87,7 +87,7 @@ public sealed class LabelingCompiler(
     {
         if (!labeling.Key.SequenceEqual(previous.Key))
             throw new ConflictException(
-                $"The key columns of the labeling '{labeling.Name}' cannot change, because its manual labels use them to identify rows. Keep the current key columns ({string.Join(", ", previous.Key.Take(20))}), or save the labeling under a new name."
+                $"The key columns of the labeling '{labeling.Name}' cannot change, because they link the existing manual labels to their rows. Keep the current key columns ({string.Join(", ", previous.Key.Take(20))}), or save the labeling under a new name."
             );
         if (labels.Values.Except(labeling.Classes).FirstOrDefault() is { } removed)
             throw new ConflictException(
@@ -158,7 +158,7 @@ public sealed class LabelingCompiler(
         var parts = reference.Split(':', '@');
         if (parts[0] == user && parts.Length < 3)
             throw new InvalidInputException(
-                $"The 'use' key contains '{reference}', which would make this labeling definition include itself. Name another definition, or name a saved version of one function, as in {user}:FUNCTION@1."
+                $"The 'use' key contains '{reference}', which would make this labeling definition include itself. Refer to another definition instead. To reuse one of this definition's own functions, specify a saved version, as in {user}:FUNCTION@1."
             );
 
         var grain = grains.GetGrain<ILabelingGrain>(parts[0]);

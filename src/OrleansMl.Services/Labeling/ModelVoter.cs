@@ -71,7 +71,7 @@ internal sealed class ModelVoter(
             var values = PredictedValues.Read(inputs.Signature, scored.Outputs);
             if (values.Count != scored.Rows.Length)
                 throw new InvalidInputException(
-                    $"Model {model} returns neither a class nor a score for each row. Use a classifier."
+                    $"Model {model} does not return one class or score per row. Use a classifier."
                 );
 
             predictions.AddRange(scored.Rows.Zip(values));
@@ -128,7 +128,7 @@ internal sealed class ModelVoter(
     private InvalidInputException Unusable(PredictedValue prediction) =>
         new(
             prediction.Label is null
-                ? $"Model {model} returns a score, not a class. Set 'vote' and 'threshold'."
+                ? $"Model {model} returns a score, not a class. Set 'vote' to the class to assign, and 'threshold' to the minimum score for that class."
                 : $"Model {model} returns no probabilities. Remove 'threshold'."
         );
 }

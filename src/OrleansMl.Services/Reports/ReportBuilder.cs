@@ -58,7 +58,7 @@ internal sealed partial class ReportBuilder(
                 "not_evaluated",
                 $"The model's predictions were not evaluated: {subject.Obstacle}.",
                 "0 rows",
-                "Do not take the absence of other findings as a pass."
+                "The model may have problems that this report does not show."
             );
             return await WriteAsync(context, general, subject.Obstacle, progress) with
             {

@@ -84,7 +84,7 @@ internal sealed class ReportDataLoader(
             weakLabels is null ? null : ProbabilisticLabels.Describe([weakLabels], selection.Split),
             subject.Training is null
                 ? null
-                : $"The report takes the training rows from {subject.Training.Id}, the dataset that was specified when the model was imported.",
+                : $"The report treats {subject.Training.Id} as the training data, because that dataset was specified when the model was imported.",
             unlabeled > 0
                 ? $"{unlabeled:N0} rows without a value in '{target.Truth.Name}' were left out."
                 : null,
@@ -92,7 +92,7 @@ internal sealed class ReportDataLoader(
                 ? $"{omitted:N0} columns that are not model inputs were left out of the report. To include one of these columns, pass it to --group."
                 : null,
             target.Others.Count > 0
-                ? $"The report describes the target '{target.Output}'. Use --label for the others: {string.Join(", ", target.Others)}."
+                ? $"The report describes the target '{target.Output}'. Use --label to choose one of the model's other targets: {string.Join(", ", target.Others)}."
                 : null,
         ];
         return new ReportData(

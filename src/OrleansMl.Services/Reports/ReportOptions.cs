@@ -23,8 +23,8 @@ public sealed class ReportOptions
     public int AutomaticTimePercent { get; set; } = 25;
 
     /// <summary>
-    /// A model version gets an automatic report only if its ONNX file has at most this many bytes, because the report loads a second copy
-    /// of the model. Default 256 MiB.
+    /// Size in bytes of the largest ONNX model that gets an automatic report. The size is limited because a report loads a second copy of
+    /// the model. Default 256 MiB.
     /// </summary>
     [Range(1, int.MaxValue)]
     public int MaxAutomaticModelBytes { get; set; } = 256 << 20;

@@ -110,7 +110,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
                 "not_held_out",
                 "The model was evaluated on rows that it was trained on, so its scores are too optimistic.",
                 $"{rows.Count:N0} rows of the split '{data.Selection.Split}'",
-                "Report on a test split, or on a dataset that the model has not seen (--data)."
+                "Run the report on a test split, or on a dataset that the model has not seen (--data)."
             );
         if (rows.Count < FewRows)
             general.AddFinding(
@@ -118,7 +118,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
                 "few_rows",
                 "Too few rows were evaluated for reliable scores.",
                 $"{rows.Count} rows",
-                "Report on a larger labeled dataset (--data)."
+                "Run the report on a larger labeled dataset (--data)."
             );
         if (evaluated.Rejected > 0)
             general.AddFinding(
@@ -136,7 +136,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             general.AddFinding(
                 FindingSeverity.Warning,
                 "unknown_labels",
-                $"Some rows have a label that the model cannot predict, and count as errors: {Quote(reader.Classes.Skip(reader.ModelClassCount))}.",
+                $"Some rows count as errors because their label is not one of the model's classes: {Quote(reader.Classes.Skip(reader.ModelClassCount))}.",
                 $"{unknown:N0} of {rows.Count:N0} rows",
                 "Correct these labels, or train the model with these classes."
             );

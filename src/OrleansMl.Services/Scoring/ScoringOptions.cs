@@ -9,8 +9,8 @@ public sealed class ScoringOptions
     public const string Section = "OrleansMl:Jobs";
 
     /// <summary>
-    /// Maximum concurrent jobs on this silo; with 0, this silo runs no jobs. Each job occupies at most one inference thread, so this value
-    /// limits the threads taken from online requests. Default 1.
+    /// Maximum concurrent jobs on this silo; with 0, this silo runs no jobs. Jobs share the inference threads with online requests, and
+    /// each job uses at most one thread. Default 1.
     /// </summary>
     [Range(0, 256)]
     public int Slots { get; set; } = 1;
@@ -41,8 +41,8 @@ public sealed class ScoringOptions
     public TimeSpan ReconcilePeriod { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Maximum attempts that may fail because a model or store is unavailable. Attempts that are interrupted by a silo failure do not count
-    /// towards the limit. Default 5.
+    /// Maximum number of times that a job is attempted when its model or storage is unavailable. Attempts that are interrupted by a silo
+    /// failure do not count towards the limit. Default 5.
     /// </summary>
     [Range(1, 1_000)]
     public int MaxAttempts { get; set; } = 5;

@@ -111,7 +111,7 @@ public sealed class ScreeningWork(
         var note =
             kept == 0
                 ? ""
-                : $" The saved dataset keeps the {kept:N0} flagged validation and test rows, because removing difficult rows from those splits would inflate every score.";
+                : $" The saved dataset keeps {kept:N0} flagged rows that are in the validation and test splits. Removing difficult rows from those splits would inflate every score.";
         return result with
         {
             Saved = saved.Id,

@@ -39,16 +39,16 @@ public sealed class PredictorOptions : ICheckedOptions
     public long SessionOverheadBytes { get; set; } = 256 << 10;
 
     /// <summary>
-    /// Size of the thread pool that runs models that are too slow to run on the caller's thread. All loaded model versions share the pool.
+    /// Size of the thread pool for slow models. Fast models run directly on the calling thread. All loaded model versions share the pool.
     /// Default: the number of cores.
     /// </summary>
     [Range(1, 1_024)]
     public int Threads { get; set; } = Environment.ProcessorCount;
 
     /// <summary>
-    /// Number of pending prediction calls at which a silo counts as busy. A silo that forwards a call estimates the receiver's pending
-    /// calls as its own unfinished calls plus the queue length that the receiver last reported. When all silos that serve a model version
-    /// are busy, an additional silo loads the version. Default 32.
+    /// Number of pending prediction calls at which a silo counts as busy. When all silos that serve a model version are busy, an additional
+    /// silo loads the version. The number of pending calls is an estimate. Before silo A forwards a call to silo B, it adds up B's last
+    /// reported queue length and the calls that A is still waiting for B to finish. Default 32.
     /// </summary>
     [Range(1, 1_000_000)]
     public int CallsPerReplica { get; set; } = 32;
@@ -61,8 +61,8 @@ public sealed class PredictorOptions : ICheckedOptions
     public int ConcurrentLoads { get; set; } = 2;
 
     /// <summary>
-    /// Timeout for downloading a model version's file from the artifact store. After the timeout, waiting requests fail. A download that
-    /// has timed out continues in the background, and does not delay the loading of other versions. Default 10 min.
+    /// Timeout for downloading a model version's file from the artifact store. After the timeout, waiting requests fail. The download
+    /// itself continues in the background, and does not delay the loading of other versions. Default 10 min.
     /// </summary>
     [Range(1, 86_400)]
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);

@@ -25,7 +25,7 @@ public static class ServingPolicyChecks
             .. policy is { Watch.Quality: not null, Traffic: null }
                 ?
                 [
-                    "watch.quality: requires a traffic section, which gives predictions their ids; an empty section is enough.",
+                    "watch.quality: requires a traffic section in the serving policy. Without that section, predictions get no IDs for matching them to ground truth. An empty 'traffic' section is enough.",
                 ]
                 : Array.Empty<string>(),
             .. LimitPolicyChecks.ProblemsOfModel(policy.Limits),

@@ -52,7 +52,7 @@ public sealed class TrainingStarts(
             );
         if (IsEnsemble(version))
             throw new InvalidInputException(
-                $"{id} is an ensemble of several models and cannot be fine-tuned. Start from a single model. A search registers a single model if you set 'ensemble: 1'."
+                $"{id} is an ensemble of several models and cannot be fine-tuned. Start from a single model. To get a single model from a hyperparameter search, set 'ensemble: 1'."
             );
 
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);

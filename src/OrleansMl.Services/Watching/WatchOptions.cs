@@ -34,8 +34,8 @@ public sealed class WatchOptions
     public TimeSpan ReportPeriod { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Interval at which predictions of models with quality monitoring are stored, to be matched with their true outcomes later. If a true
-    /// outcome arrives before its prediction has been stored, the outcome is kept until the prediction is stored. Default 1 s.
+    /// How often a silo saves recent predictions, so that they can be matched with ground truth later. This applies only to models with
+    /// quality monitoring. Ground truth that arrives early is kept until its prediction is saved. Default 1 s.
     /// </summary>
     [Range(0.01, 3_600)]
     public TimeSpan PredictionPeriod { get; set; } = TimeSpan.FromSeconds(1);
@@ -55,15 +55,15 @@ public sealed class WatchOptions
     public int VersionLimit { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum number of time windows of statistics that a silo buffers for each model version while it cannot deliver them. When the
-    /// buffer is full, the statistics of the oldest window are lost. Default 8.
+    /// If a silo cannot report its monitoring statistics, it buffers up to this many time windows for each model version. When the buffer
+    /// is full, the statistics of the oldest window are lost. Default 8.
     /// </summary>
     [Range(2, 1_000)]
     public int UnreportedWindows { get; set; } = 8;
 
     /// <summary>
-    /// Number of versions per model whose statistics are kept. The statistics of the least recently called versions are dropped first.
-    /// Default 8.
+    /// Monitoring statistics are kept for up to this many versions of each model. The statistics of the least recently called versions are
+    /// dropped first. Default 8.
     /// </summary>
     [Range(1, 100)]
     public int VersionsPerModel { get; set; } = 8;

@@ -41,7 +41,7 @@ internal sealed class HttpOptions
     [Range(0, 1e9)]
     public double MinResponseBytesPerSecond { get; set; } = 240;
 
-    /// <summary>Initial seconds during which a request body or response may be slower than the minimum rate. Default 5.</summary>
+    /// <summary>Seconds from the start of a request body or response until the minimum transfer rate is enforced. Default 5.</summary>
     // The server looks at its connections once a second.
     [Range(1.1, 3_600)]
     public double GraceSeconds { get; set; } = 5;
@@ -70,7 +70,7 @@ internal sealed class HttpOptions
     /// compute fast predictions, because switching to another thread costs more than running a small model. A prediction counts as fast if
     /// the request body is at most 256 KiB and the model takes at most 0.5 ms. With a value of 0, the silo uses ASP.NET Core's standard
     /// sockets instead. TLS and gRPC connections always use the standard sockets. Default: one thread per core, at most 16. If several
-    /// silos of a cluster run on the same machine, each silo counts only its share of the cores.
+    /// silos of a cluster run on the same machine, the default divides the cores among them.
     /// </summary>
     [Range(0, EpollSettings.MaxThreads)]
     public int? SocketThreads { get; set; }

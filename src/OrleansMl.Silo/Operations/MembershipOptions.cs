@@ -12,7 +12,9 @@ internal sealed class MembershipOptions : ICheckedOptions
     /// <summary>The section's name.</summary>
     public const string Section = "Membership";
 
-    /// <summary>Seconds between the probes with which silos check each other, and the timeout of each probe. Default 1.</summary>
+    /// <summary>
+    /// Seconds between the health probes that silos send to each other. The same value is each probe's timeout. Default 1.
+    /// </summary>
     [Range(0.2, 60)]
     public double ProbeTimeoutSeconds { get; set; } = 1;
 
@@ -21,8 +23,8 @@ internal sealed class MembershipOptions : ICheckedOptions
     public int MissedProbes { get; set; } = 3;
 
     /// <summary>
-    /// Number of silos that must suspect a silo before that silo is declared dead. In a small cluster, Orleans lowers the required number
-    /// to half of the live silos. Default 2, so that one silo with a faulty network cannot evict the others.
+    /// Number of votes from other silos that are needed to declare an unresponsive silo dead. In a small cluster, Orleans lowers the
+    /// required number to half of the live silos. Default 2, so that one silo with a faulty network cannot evict the others.
     /// </summary>
     public int VotesForDeath { get; set; } = 2;
 
@@ -38,8 +40,8 @@ internal sealed class MembershipOptions : ICheckedOptions
     public double TableRefreshSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds between the updates with which a silo marks itself as alive in the membership table. After a failure of the whole cluster, a
-    /// restarted silo ignores any silo that has missed three of its "alive" updates. Default 5.
+    /// Seconds between the heartbeats that each silo writes to the membership table. After a failure of the whole cluster, a restarted silo
+    /// ignores any silo that has missed three heartbeats. Default 5.
     /// </summary>
     [Range(1, 600)]
     public double AliveMarkSeconds { get; set; } = 5;

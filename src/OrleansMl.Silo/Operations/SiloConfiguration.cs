@@ -199,7 +199,7 @@ internal sealed class SiloConfiguration
                 ? $"{section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)}: expected a certificate file, got none. A certificate is required because {SiloOptions.Section}:{nameof(Silo.Url)} uses https ({Silo.Url})."
                 : $"{SiloOptions.Section}:{nameof(Silo.Url)}: expected https because {section}:{nameof(Security.Tls)}:{nameof(Security.Tls.Certificate)} is set, got '{Silo.Url}'.";
         if (Silo.GrpcUrl?.StartsWith("https:", StringComparison.OrdinalIgnoreCase) == true)
-            yield return $"{SiloOptions.Section}:{nameof(Silo.GrpcUrl)}: expected http, got '{Silo.GrpcUrl}': with TLS, {nameof(Silo.Url)} also serves gRPC.";
+            yield return $"{SiloOptions.Section}:{nameof(Silo.GrpcUrl)}: expected http, got '{Silo.GrpcUrl}'. For gRPC over TLS, use an https address in {SiloOptions.Section}:{nameof(Silo.Url)}, which then also serves gRPC.";
         var cluster = Security.ClusterTls;
         if (cluster.IsConfigured() == string.IsNullOrEmpty(cluster.Authority))
             yield return $"{section}:{nameof(Security.ClusterTls)}: expected both {nameof(cluster.Certificate)} and {nameof(cluster.Authority)} or neither, got only one.";
@@ -225,13 +225,13 @@ internal sealed class SiloConfiguration
             Silo.Kubernetes
             && Storage.Database.Provider == OrleansMl.Storage.Operations.DatabaseProvider.Sqlite
         )
-            yield return $"Storage:Database:Provider: expected PostgreSql with {SiloOptions.Section}:{nameof(Silo.Kubernetes)}, got Sqlite, which supports only one process.";
+            yield return $"Storage:Database:Provider: expected PostgreSql because {SiloOptions.Section}:{nameof(Silo.Kubernetes)} is enabled, got Sqlite. SQLite supports only one silo process.";
         if (
             IPAddress.TryParse(Silo.AdvertisedAddress, out var address)
             && !IPAddress.IsLoopback(address)
             && Storage.Database.Provider == OrleansMl.Storage.Operations.DatabaseProvider.Sqlite
         )
-            yield return $"Storage:Database:Provider: expected PostgreSql for a silo that others reach at {Silo.AdvertisedAddress}, got Sqlite, which supports only one process.";
+            yield return $"Storage:Database:Provider: expected PostgreSql, got Sqlite. SQLite supports only one silo process, but this silo is configured to accept connections from other silos at {Silo.AdvertisedAddress}.";
     }
 
     private string? RefusalOf(string url)

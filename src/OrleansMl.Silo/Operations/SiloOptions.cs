@@ -91,9 +91,9 @@ internal sealed class SiloOptions
     public string DataDirectory { get; set; } = "oml-data";
 
     /// <summary>
-    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files). The required free space
-    /// is never more than a tenth of the disk. When a disk is below the minimum, the silo accepts no new runs and hands its current runs
-    /// over to other silos. Models that are already loaded keep serving predictions. Default 256 MiB.
+    /// Minimum free bytes on each disk that the silo writes to (data folder, artifacts, uploads, temporary files). On a small disk, this
+    /// minimum is capped at 10% of the disk's size. When a disk is below the minimum, the silo accepts no new runs and hands its current
+    /// runs over to other silos. Models that are already loaded keep serving predictions. Default 256 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MinFreeBytes { get; set; } = 256L << 20;
@@ -127,26 +127,26 @@ internal sealed class SiloOptions
         )
         {
             if (!ResourceName.IsValid(value))
-                yield return $"{Section}:{key}: expected 1 to {ResourceName.MaxLength} characters, lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit, got '{value}'.";
+                yield return $"{Section}:{key}: expected 1 to {ResourceName.MaxLength} characters, got '{value}'. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit.";
         }
         if (Roles.Count == 0 || Roles.Distinct().Count() != Roles.Count)
-            yield return $"{Section}:{nameof(Roles)}: expected one or more of {string.Join(", ", SiloRoles.All)}, each once, got '{string.Join(", ", Roles)}'.";
+            yield return $"{Section}:{nameof(Roles)}: expected one or more of {string.Join(", ", SiloRoles.All)} without duplicates, got '{string.Join(", ", Roles)}'.";
         foreach (var role in Roles.Where(role => !SiloRoles.All.Contains(role)))
             yield return $"{Section}:{nameof(Roles)}: expected {string.Join(", ", SiloRoles.All)}, got '{role}'.";
         if (!IsHttpAddress(Url))
-            yield return $"{Section}:{nameof(Url)}: expected http://ADDRESS:PORT or https://ADDRESS:PORT with an IP address, localhost or '+', for example http://127.0.0.1:8080, got '{Url}'.";
+            yield return $"{Section}:{nameof(Url)}: expected http://ADDRESS:PORT or https://ADDRESS:PORT (such as http://127.0.0.1:8080), got '{Url}'. ADDRESS must be an IP address, 'localhost' or '+' (all interfaces).";
         if (GrpcUrl is not null && !IsHttpAddress(GrpcUrl))
-            yield return $"{Section}:{nameof(GrpcUrl)}: expected http://ADDRESS:PORT with an IP address, localhost or '+', for example http://127.0.0.1:8081, got '{GrpcUrl}'.";
+            yield return $"{Section}:{nameof(GrpcUrl)}: expected http://ADDRESS:PORT (such as http://127.0.0.1:8081), got '{GrpcUrl}'. ADDRESS must be an IP address, 'localhost' or '+' (all interfaces).";
         else if (GrpcUrl is not null && PortOf(GrpcUrl) != 0 && PortOf(GrpcUrl) == PortOf(Url))
             yield return $"{Section}:{nameof(GrpcUrl)}: expected a different port from {nameof(Url)}, got {PortOf(GrpcUrl)} for both.";
         if (GrpcUrl is not null && !Roles.Contains(SiloRoles.Gateway))
-            yield return $"{Section}:{nameof(GrpcUrl)}: can only be set with the role {SiloRoles.Gateway}, got '{GrpcUrl}'.";
+            yield return $"{Section}:{nameof(GrpcUrl)}: can only be set on a silo that has the role '{SiloRoles.Gateway}'. Add that role, or remove the address '{GrpcUrl}'.";
         if (!IPAddress.TryParse(AdvertisedAddress, out var advertised))
             yield return $"{Section}:{nameof(AdvertisedAddress)}: expected an IP address, got '{AdvertisedAddress}'.";
         else if (!Kubernetes && !IPAddress.IsLoopback(advertised) && !TrustedNetwork && !clusterTls)
             yield return $"{Section}:{nameof(AdvertisedAddress)}: expected a loopback address, got '{AdvertisedAddress}'. Traffic between silos is not authenticated, so any other address requires mutual TLS (Security:ClusterTls). Alternatively, set {Section}:{nameof(TrustedNetwork)}=true to confirm that only this cluster's machines can reach the address.";
         if (Kubernetes && !TrustedNetwork && !clusterTls)
-            yield return $"{Section}:{nameof(TrustedNetwork)}: expected true when {Section}:{nameof(Kubernetes)} is enabled, got false. Set it to true to confirm that a network policy blocks other pods from the silo ports, or configure mutual TLS (Security:ClusterTls).";
+            yield return $"{Section}:{nameof(TrustedNetwork)}: expected true when {Section}:{nameof(Kubernetes)} is enabled, got false. Set it to true to confirm that a network policy stops other pods from reaching the silo ports. Alternatively, configure mutual TLS (Security:ClusterTls).";
         if (GatewayPort is { } port && port != 0 && port == SiloPort)
             yield return $"{Section}:{nameof(GatewayPort)}: expected a different port from {nameof(SiloPort)}, got {GatewayPort} for both.";
         if (Labels.Count > 32)
@@ -156,7 +156,7 @@ internal sealed class SiloOptions
         if (string.IsNullOrWhiteSpace(DataDirectory))
             yield return $"{Section}:{nameof(DataDirectory)}: expected a folder, got '{DataDirectory}'.";
         if (Slots.Count is < 1 or > 64 || Slots.Distinct().Count() != Slots.Count)
-            yield return $"{Section}:{nameof(Slots)}: expected 1 to 64 devices, each once, got '{string.Join(", ", Slots)}'.";
+            yield return $"{Section}:{nameof(Slots)}: expected 1 to 64 devices without duplicates, got '{string.Join(", ", Slots)}'.";
         foreach (var slot in Slots.Where(slot => !IsDevice(slot)))
             yield return $"{Section}:{nameof(Slots)}: expected cpu:N or cuda:N, got '{slot}'.";
     }

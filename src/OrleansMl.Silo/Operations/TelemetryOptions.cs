@@ -20,8 +20,8 @@ internal sealed class TelemetryOptions : ICheckedOptions
     public bool Prometheus { get; set; } = true;
 
     /// <summary>
-    /// Fraction of requests that are traced, from 0 to 1. The fraction applies only to requests whose caller has not already decided
-    /// whether to trace them. Default 0.05, because recording a trace costs more than computing a prediction.
+    /// Fraction of requests that are traced, from 0 to 1. If a request already carries a sampling decision from its caller, that decision
+    /// is used instead. Default 0.05, because recording a trace costs more than computing a prediction.
     /// </summary>
     [Range(0, 1)]
     public double TraceRatio { get; set; } = 0.05;
@@ -36,9 +36,9 @@ internal sealed class TelemetryOptions : ICheckedOptions
     public int BucketsPerDecade { get; set; } = DurationBuckets.PerDecade;
 
     /// <summary>
-    /// Maximum time series of each per-model metric, 100 to 1,000,000. A metric has one series for each combination of model version and
-    /// request outcome that has occurred since startup. Once the limit is reached, new combinations are all recorded in one series, which
-    /// is labelled <c>otel_metric_overflow</c> and has no model name. Default 10,000.
+    /// Maximum number of time series for each per-model metric, 100 to 1,000,000. A metric has one series for each combination of model
+    /// version and request outcome that has occurred since startup. Once the limit is reached, new combinations are all recorded in one
+    /// series, which is labelled <c>otel_metric_overflow</c> and has no model name. Default 10,000.
     /// </summary>
     [Range(100, 1_000_000)]
     public int MaxModelSeries { get; set; } = 10_000;

@@ -14,8 +14,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public const string Section = "Workers";
 
     /// <summary>
-    /// The path of the worker program, which is a <c>.dll</c> or an executable. Default: <c>worker/OrleansMl.Worker.dll</c> beside the
-    /// silo, or the worker's own build output in a source tree.
+    /// The path of the worker program, which is a <c>.dll</c> or an executable. Default: <c>worker/OrleansMl.Worker.dll</c> in the silo's
+    /// program folder. In a source checkout, the silo also looks in the worker's build output.
     /// </summary>
     public string? Path { get; set; }
 
@@ -34,8 +34,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public long? MemoryLimitBytes { get; set; }
 
     /// <summary>
-    /// Seconds that a new worker has to start and complete its handshake with the silo. Default 60, since the runtime loads slowly from a
-    /// cold disk.
+    /// Seconds allowed for a new worker to start and complete its handshake with the silo. Default 60, since the runtime loads slowly from
+    /// a cold disk.
     /// </summary>
     public double StartTimeoutSeconds { get; set; } = 60;
 
@@ -59,25 +59,26 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double PingSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds without a ping after which a worker exits, assuming that its silo is stopped or gone. Default 15. With a longer timeout, a
-    /// worker whose silo is gone wastes more CPU or GPU time on results that are discarded.
+    /// If a worker gets no ping for this many seconds, it assumes that its silo has stopped, and exits. Default 15. With a longer timeout,
+    /// a worker whose silo is gone wastes more CPU or GPU time on results that are discarded.
     /// </summary>
     public double PingTimeoutSeconds { get; set; } = 15;
 
     /// <summary>Seconds for which a worker collects progress updates before sending them to the silo. Default 0.5.</summary>
     public double ProgressSeconds { get; set; } = 0.5;
 
-    /// <summary>Seconds that a worker has to stop gracefully before it is killed. Default 10.</summary>
+    /// <summary>Seconds allowed for a worker to stop gracefully before it is killed. Default 10.</summary>
     public double StopTimeoutSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds that a silo waits during a graceful shutdown for its workers to write checkpoints and for its last progress reports to be
-    /// accepted. When the timeout expires, the workers are killed, and their runs resume from the previous checkpoint. Default 60.
+    /// Seconds allowed for saving work when a silo shuts down gracefully. During this time, the workers write checkpoints and the silo
+    /// delivers its last progress reports. When the timeout expires, the workers are killed, and their runs resume from the previous
+    /// checkpoint. Default 60.
     /// </summary>
     public double HandOverTimeoutSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Seconds for which a silo keeps trying to deliver a run's progress report during an outage. The outage may affect the database, the
+    /// Seconds for which a silo keeps trying to deliver a run's progress report during an outage. This covers outages of the database, the
     /// artifact store or the silo that manages the run. Training continues during the retries. If the report is still undelivered when the
     /// timeout expires, the training attempt fails. Default 900.
     /// </summary>

@@ -27,7 +27,7 @@ public sealed class ArtifactOptions
     /// <summary>The bucket, for <see cref="ArtifactKind.S3"/>.</summary>
     public S3ArtifactOptions S3 { get; set; } = new();
 
-    /// <summary>How silos fetch from each other, for <see cref="ArtifactKind.Local"/>.</summary>
+    /// <summary>How silos fetch artifacts from each other when the storage kind is <see cref="ArtifactKind.Local"/>.</summary>
     public PeerArtifactOptions Peers { get; set; } = new();
 
     /// <summary>Garbage collection.</summary>

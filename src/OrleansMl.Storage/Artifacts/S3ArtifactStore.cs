@@ -312,7 +312,7 @@ internal sealed partial class S3ArtifactStore(
             $"Could not {what} in {Place}: {error.Message} "
                 + (
                     error is AmazonS3Exception { StatusCode: HttpStatusCode.Forbidden }
-                        ? "Check the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, or the role) and their permissions: s3:ListBucket on the bucket (without it, S3 returns 403 for missing objects), and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on its objects."
+                        ? "Check the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, or the IAM role). They must allow s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on the bucket's objects. They must also allow s3:ListBucket on the bucket, or S3 returns 403 for missing objects."
                         : "Check the bucket, the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY) and the endpoint."
                 ),
             error

@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Storage.Federated;
 
-/// <summary>Limits of the tables of federated jobs.</summary>
+/// <summary>Limits on the data that federated learning jobs write to the database.</summary>
 public sealed class FederatedStorageOptions
 {
     /// <summary>
-    /// Maximum model updates from devices that are written in one database transaction. Default 500, which is about the number of updates
-    /// that arrive while one transaction commits. A smaller value reduces the wait per update on a slow database, but needs more commits.
+    /// Maximum number of model updates that one database transaction writes. Default 500, which is about the number of updates that arrive
+    /// while one transaction commits. A smaller value reduces the wait per update on a slow database, but needs more commits.
     /// </summary>
     [Range(1, 10_000)]
     public int CommitBatch { get; set; } = 500;

@@ -22,16 +22,16 @@ public sealed class DatabaseOptions
     public int RetrySeconds { get; set; } = 90;
 
     /// <summary>
-    /// Seconds that Orleans' own database calls wait for a connection while the database is unavailable. Default 20, which is below
-    /// Orleans' 30 s call timeout, so that the caller gets the database error instead of a timeout.
+    /// Seconds that Orleans' own database calls wait for a connection while the database is unavailable. Default 20. If the value is below
+    /// <c>Membership:ResponseTimeoutSeconds</c>, callers get the database error instead of a timeout.
     /// </summary>
     [Range(0, 30)]
     public int OrleansRetrySeconds { get; set; } = 20;
 
     /// <summary>
     /// Seconds after which PostgreSQL aborts an idle transaction. Aborting the transaction releases the row locks of a frozen or
-    /// disconnected silo, so that another silo can take over that silo's runs. If the value is too small, the transactions of slow but
-    /// healthy silos are aborted too, and must be retried. Default 10.
+    /// disconnected silo, so that its runs can move to another silo. If the value is too small, the transactions of slow but healthy silos
+    /// are aborted too, and must be retried. Default 10.
     /// </summary>
     [Range(1, 3_600)]
     public int IdleTransactionSeconds { get; set; } = 10;

@@ -24,7 +24,7 @@ public sealed class TrackingStorageOptions
     public int MaxExperiments { get; set; } = 20_000;
 
     /// <summary>
-    /// A URI, such as <c>s3://bucket/mlflow</c>, to which MLflow clients upload the artifacts of new experiments directly. The option
+    /// The artifact location for new experiments, such as <c>s3://bucket/mlflow</c>. MLflow clients upload directly to this URI. The option
     /// corresponds to MLflow's <c>--default-artifact-root</c>. The cluster never reads files from this URI, so it cannot serve models that
     /// are stored under it. The setting does not apply to a project's <c>Default</c> experiment. If no URI is set (the default), artifacts
     /// are stored in the cluster.

@@ -174,7 +174,7 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}, but it must start at byte {place} (to leave no gap or overlap) and end by byte {bytes}, where the data ends."
+                    $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}. It must start at byte {place}, to leave no gap or overlap. It must not extend past the end of the data at byte {bytes}."
                 );
             place = entry.End;
             var size = entry.Bytes();

@@ -78,7 +78,7 @@ public sealed class RingQuantizer
         var fits = LargestWeight(clients, noise);
         if (maxWeight > fits)
             throw new ArgumentException(
-                $"Secure aggregation's {RingBits}-bit integers can't hold the sum of {clients} updates. Each update has {Levels} quantization levels and a weight of up to {maxWeight}. With these settings, "
+                $"Secure aggregation's {RingBits}-bit integers can't hold the sum of {clients} updates. Each update has {Levels} quantization levels and an aggregation weight of up to {maxWeight}. With these settings, "
                     + (
                         fits > 0
                             ? $"the largest weight that avoids overflow is {fits}. Lower work.max_examples or secure.levels. Alternatively, set ring_bits: 64."

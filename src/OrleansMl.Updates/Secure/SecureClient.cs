@@ -55,7 +55,7 @@ public sealed partial class SecureClient : IDisposable
         ArgumentNullException.ThrowIfNull(group);
         if (group.Active && identity?.ProofBytes != group.ProofBytes)
             throw new ArgumentException(
-                $"{group.Name} uses secure aggregation in 'active' mode, so the device must prove its identity. Supply a device identity whose proofs are {group.ProofBytes} bytes long.",
+                $"{group.Name} uses secure aggregation in 'active' mode, so the device must prove its identity. Pass an IDeviceIdentity whose identity proofs are {group.ProofBytes} bytes long.",
                 nameof(identity)
             );
         _group = group;

@@ -181,7 +181,7 @@ public sealed partial class SecureServer : IDisposable
         };
         return devices.Length >= least
             ? null
-            : $"{_group.Name}: only {devices.Length} devices remain after the step {step}, but at least {least} are required. Nothing was revealed.";
+            : $"{_group.Name}: only {devices.Length} devices remain after the step {step}, but at least {least} are required. No updates were revealed.";
     }
 
     private Dictionary<long, SecurePacket> Packets(SecureStep step) =>

@@ -28,7 +28,7 @@ internal static class TypedContents
             FieldOf(datatype)
             ?? throw new InvalidInputException(
                 datatype is "FP16" or "BF16"
-                    ? $"input '{name}': {datatype} cannot be sent as typed contents; use raw_input_contents."
+                    ? $"input '{name}': {datatype} cannot be sent in the gRPC field 'contents'; use raw_input_contents."
                     : $"input '{name}': the datatype '{datatype}' is not supported. Use {TensorElements.AllNames}. BF16 is also accepted, but only in raw_input_contents."
             );
         foreach (var (other, count) in Counts(contents))

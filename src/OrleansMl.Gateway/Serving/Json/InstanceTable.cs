@@ -174,7 +174,7 @@ internal sealed class InstanceTable
     private string ColumnsHint() =>
         _inputs.Count == 1
         && _inputs[0].Signature is { Dimensions: not null, Shape: [_, > 1 and var width] }
-            ? $" Send each example as an array of {width} values, or import the model with --columns to send them by name."
+            ? $" Send each example as an array of {width} values. To send values by name instead, import the model with --columns."
             : "";
 
     private string Names() =>

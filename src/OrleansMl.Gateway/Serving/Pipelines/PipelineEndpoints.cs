@@ -38,7 +38,7 @@ internal static class PipelineEndpoints
             .TakesCommandId()
             .TakesQuery(
                 "expected",
-                "Save only if this is the pipeline's latest version.",
+                "The version number that you expect to be the pipeline's latest. If it is not the latest, nothing is saved.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.AllTypes)
@@ -51,7 +51,7 @@ internal static class PipelineEndpoints
         pipelines
             .MapGet("/{pipeline}", GetAsync)
             .WithSummary("Show a pipeline's definition, inputs and outputs")
-            .TakesQuery("reference", "A version, alias or latest; default: the served version.");
+            .TakesQuery("reference", "A version number, an alias or 'latest'; default: the version that is being served.");
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>

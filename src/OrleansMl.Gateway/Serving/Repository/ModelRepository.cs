@@ -76,7 +76,7 @@ internal sealed class ModelRepository(
     {
         if (parameter is not "version" && !(parameter is "unload_dependents" && isFalse))
             throw new InvalidInputException(
-                $"failed to load: the parameter '{parameter}' or its value is not supported. Load and unload requests cannot replace a model's files or configuration, or unload dependent models. To change a model's files, import a new version into the registry. To change a model's configuration, use /api/v1/models/MODEL/serving. To unload dependent models, unload each one by name."
+                $"failed to load: the parameter '{parameter}' or its value is not supported. A load request cannot replace a model's files or configuration. An unload request affects only the model that it names. To change a model's files, import a new version into the registry. To change a model's configuration, use /api/v1/models/MODEL/serving. To unload dependent models, unload each one by name."
             );
     }
 

@@ -30,8 +30,8 @@ public sealed class JwtIssuerOptions
     public string? Authority { get; set; }
 
     /// <summary>
-    /// File with the issuer's public keys as a JSON Web Key Set. The file is reloaded on the same schedule as keys that are fetched from a
-    /// URL. Default: none.
+    /// File with the issuer's public keys as a JSON Web Key Set. The file is reloaded periodically (see
+    /// <c>Security:Jwt:RefreshSeconds</c>). Default: none.
     /// </summary>
     public string? KeysFile { get; set; }
 
@@ -63,18 +63,19 @@ public sealed class JwtIssuerOptions
     public string RoleClaim { get; set; } = "roles";
 
     /// <summary>
-    /// Maps claim values to one or more space-separated roles, each with an optional project (<c>ml-team: reader shop:trainer</c>). By
-    /// default, the claim values themselves are used as role names.
+    /// Translates the values in a token's role claim into OrleansMl roles. For example, <c>ml-team: reader shop:trainer</c> gives members
+    /// of <c>ml-team</c> two roles: <c>reader</c>, and <c>trainer</c> in the project <c>shop</c>. By default, the claim values themselves
+    /// are used as role names.
     /// </summary>
     public IDictionary<string, string> Roles { get; set; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// The claim that lists the models a token may access, with <c>*</c> as a wildcard. A token without this claim may access no model. By
-    /// default, no claim is read, and the issuer's <c>Models</c> list applies to all tokens.
+    /// The claim that lists the models a token may access, with <c>*</c> as a wildcard. A token without this claim cannot access any model.
+    /// By default, no claim is read, and the issuer's <c>Models</c> list applies to all tokens.
     /// </summary>
     public string? ModelsClaim { get; set; }
 
-    /// <summary>The models to which all tokens of this issuer are restricted.</summary>
+    /// <summary>The models that tokens from this issuer may access.</summary>
     /// <value>The default is all.</value>
     public IList<string> Models { get; set; } = ["*"];
 

@@ -9,7 +9,10 @@ namespace OrleansMl.Gateway.Trust.Jwt;
 /// </summary>
 public sealed class JwtOptions : ICheckedOptions
 {
-    /// <summary>The trusted issuers, each under a name you choose, which prefixes the subject in histories and the audit log. Default: none.</summary>
+    /// <summary>
+    /// The trusted token issuers, each under a name that you choose. Change histories and the audit log show this name before the caller's
+    /// name. Default: none.
+    /// </summary>
     public IDictionary<string, JwtIssuerOptions> Issuers { get; set; } =
         new Dictionary<string, JwtIssuerOptions>();
 
@@ -29,16 +32,16 @@ public sealed class JwtOptions : ICheckedOptions
     public double RefreshSeconds { get; set; } = 300;
 
     /// <summary>
-    /// Minimum seconds between extra reloads of an issuer's keys. A token signed with an unknown key triggers an extra reload, so the
-    /// minimum stops unauthenticated callers from flooding the issuer with requests. The value must be from 1 to 3,600.
+    /// Minimum seconds between extra reloads of an issuer's keys. An extra reload happens when a token is signed with an unknown key. This
+    /// minimum interval stops unauthenticated callers from flooding the issuer with requests. The value must be from 1 to 3,600.
     /// </summary>
     /// <value>The default is 10.</value>
     [Range(1, 3_600)]
     public double RetrySeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which an issuer's cached keys are trusted while they cannot be reloaded. If the keys cannot be reloaded for longer,
-    /// requests with the issuer's tokens get HTTP 503. The value must be more than <c>Security:Jwt:RefreshSeconds</c> and at most 604,800.
+    /// Seconds for which a silo keeps using an issuer's cached keys when reloading fails. After this time, requests with the issuer's
+    /// tokens get HTTP 503. The value must be more than <c>Security:Jwt:RefreshSeconds</c> and at most 604,800.
     /// </summary>
     /// <value>The default is 3,600.</value>
     [Range(0, 604_800)]

@@ -206,7 +206,7 @@ internal sealed partial class RoundLeafGrain
         if (quantizer.LargestWeight(updates, noise) < maxWeight)
             return $"{updates} updates were received, and their sum could overflow the {quantizer.RingBits}-bit integers used for secure aggregation. Use a smaller cohort, or set secure.ring_bits: 64.";
         if (weight < updates || weight > updates * maxWeight)
-            return $"the example counts of {updates} updates add up to {weight}, but the total must be between {updates} and {updates * maxWeight}. At least one device sent an invalid masked update.";
+            return $"the {updates} updates report {weight} training examples in total, but that number must be between {updates} and {updates * maxWeight}. At least one device sent an invalid masked update.";
         return null;
     }
 

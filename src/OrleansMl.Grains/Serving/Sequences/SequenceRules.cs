@@ -237,7 +237,7 @@ internal static class SequenceRules
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"The request was not applied, because the resulting sequence state would be invalid as input to the next step. {error.Message}",
+                $"The request was not applied, because the model returned a state that is not a valid input for the sequence's next step. {error.Message}",
                 error
             );
         }
@@ -256,7 +256,7 @@ internal static class SequenceRules
             var bytes = Bytes(response.Outputs);
             if (bytes > policy.MaxAnswerBytes)
                 throw new InvalidInputException(
-                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs. Alternatively, omit both 'id' and 'sequence_step': responses to such requests are not stored."
+                    $"The request was not applied: its response has {bytes} bytes, but at most {policy.MaxAnswerBytes} bytes can be stored for retries (sequences.maxAnswerBytes). Request fewer outputs. Alternatively, omit both 'id' and 'sequence_step', so that the response does not need to be stored."
                 );
             answers.Add(
                 new AppliedStep

@@ -33,7 +33,7 @@ internal sealed partial class ModelTrafficGrain
             throw new ConflictException(ExplainNoActiveCanary(state));
         if (command.Action != CanaryAction.RollBack && status.Phase != CanaryPhase.Running)
             throw new ConflictException(
-                $"The canary of model '{Model}' has finished its steps, so it can only be rolled back."
+                $"The canary of model '{Model}' has finished all its rollout steps. The only action still available is a rollback."
             );
 
         var move = command.Action switch
@@ -67,7 +67,7 @@ internal sealed partial class ModelTrafficGrain
             { Canary: { } ended } =>
                 $"The canary of model '{Model}' was already rolled back: {ended.Reason}.",
             { Policy.Split.Count: > 0 } or { Policy.Bandit: not null } =>
-                $"Model '{Model}' has no canary, but a split or a bandit. To end it, run 'oml model traffic set {Model} --none'; requests then go to the champion, or to the latest version if there is none.",
+                $"Model '{Model}' uses a traffic split or a bandit, not a canary. To stop dividing its traffic, run 'oml model traffic set {Model} --none'. Requests then go to the champion version. If the model has no champion, they go to the latest version.",
             _ =>
                 $"Model '{Model}' has no canary; set one in its serving policy. To return to an earlier version, run 'oml model alias {Model} champion VERSION'.",
         };

@@ -187,7 +187,7 @@ public sealed class CodeSearchWork(
             );
         if (hasAmbiguousRuns)
             notes.Add(
-                $"At least one trial logged '{state.Metric}' in several MLflow runs. Only its newest run was used as the trial's score. Log the overall value in a parent run."
+                $"At least one trial logged '{state.Metric}' in several MLflow runs. The trial's score was taken from the newest of those runs. To report one overall score, log it in a parent run."
             );
         if (
             state.Trials.Where(trial => trial.Phase is CodeTrialPhase.Completed).ToList()

@@ -123,7 +123,7 @@ internal sealed class CodeTrials(
                 .Take(MaxNamedMetrics)
                 .DefaultIfEmpty("nothing");
             return Fail(
-                $"the code did not report a number for '{document.Metric}'; it reported {string.Join(", ", reported)}. Log it with mlflow.log_metric."
+                $"the code did not report a number for '{document.Metric}'; it reported {string.Join(", ", reported)}. Log the missing metric with mlflow.log_metric."
             );
         }
 

@@ -60,7 +60,7 @@ public sealed class PartialSum : IDisposable
             return new(file, [], entries[0].Shape[0]);
         file.Dispose();
         throw new InvalidDataException(
-            $"{Path.GetFileName(path)} is not a file of summed updates. Expected a tensor 'sum' and optionally a tensor 'sum2', both one-dimensional, of type I64 and of equal length. Found: {string.Join(", ", entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}."
+            $"{Path.GetFileName(path)} is not a file of summed updates. Expected a one-dimensional I64 tensor 'sum', and optionally a tensor 'sum2' of the same type and shape. Found: {string.Join(", ", entries.Select(static e => $"'{e.Name}' {e.Type} [{string.Join(", ", e.Shape)}]"))}."
         );
     }
 

@@ -16,7 +16,7 @@ public sealed class DeviceSelector : IOfferSink
     private const string NoRound = "No job has an open round.";
     private const string NoSuchRound = "The job has no open round.";
     private const string NotEligible =
-        "This device is not eligible for any open round: it lacks the required labels or capabilities, was not sampled, or must still wait after its last round.";
+        "This device is not eligible for any open round. It may lack the required labels or capabilities, or it may not have been sampled. It may also have taken part in another round too recently.";
     private const string Finished = "The device has already taken part in the open round.";
     private const string Full = "The open round has enough devices.";
 

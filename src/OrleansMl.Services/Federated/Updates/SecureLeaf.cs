@@ -236,7 +236,7 @@ internal sealed partial class SecureLeaf : IDisposable
             ),
             StepOutcome.TooEarly => UpdateCheck.Reject(
                 UpdateRefusals.Format,
-                $"Step {step} of {_group.Name} is not open: either it has not started yet, or this secure aggregation mode does not use it. Request the step's input first."
+                $"Step {step} of {_group.Name} is not open: either it has not started yet, or this secure aggregation mode does not use it. Fetch a step's input from the server before you send a message for that step."
             ),
             _ => UpdateCheck.Reject(
                 UpdateRefusals.RoundClosed,

@@ -147,7 +147,7 @@ internal static class UpdateCheck
     private static UpdateAnswer TooLarge(VectorStatistics figures) =>
         Reject(
             UpdateRefusals.OutOfRange,
-            $"The update changes a value by {figures.Largest:G4}, which is too large for the round to aggregate. Check whether training diverged on the device."
+            $"The update contains a value of magnitude {figures.Largest:G4}, which is too large to aggregate. Check whether training diverged on the device."
         );
 
     private static UpdateFacts ReadFacts(IReadOnlyDictionary<string, string> metadata)

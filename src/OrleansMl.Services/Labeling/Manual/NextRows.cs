@@ -121,7 +121,7 @@ internal sealed class NextRows(
         }
         catch (TimeoutException)
         {
-            notes.Add("The functions are still running, so their conflicts were not considered.");
+            notes.Add("The labeling functions are still running, so these rows were chosen without checking where the functions disagree.");
         }
         catch (Exception error) when (ranking.IsFaulted)
         {

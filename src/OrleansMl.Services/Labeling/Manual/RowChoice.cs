@@ -17,7 +17,7 @@ internal sealed class RowChoice(EntryLabels labels, string annotator, HashSet<in
     private const int ConflictPeriod = 5;
 
     private const string Conflict = "The labeling functions disagree.";
-    private const string Uncertain = "A classifier trained on the labels so far is uncertain.";
+    private const string Uncertain = "A classifier trained on the labels so far is uncertain about this row.";
     private const string Diverse = "This row is typical of a group of rows that has no labels yet.";
     private const string Random = "Drawn at random.";
 
@@ -70,7 +70,7 @@ internal sealed class RowChoice(EntryLabels labels, string annotator, HashSet<in
         var isUncertain = selection.CanLearn && order is not LabelOrder.Diversity;
         if (order is LabelOrder.Uncertainty && !isUncertain)
             Notes.Add(
-                $"Uncertainty sampling needs {ActiveSelection.MinLabels} labeled rows outside the test split, covering at least two classes. Until you have them, the order 'diversity' is used."
+                $"Uncertainty sampling needs {ActiveSelection.MinLabels} labeled rows outside the test split, covering at least two classes. Until then, rows are ordered by 'diversity'."
             );
         var rows = isUncertain
             ? selection.Choose(candidates, count)

@@ -59,7 +59,7 @@ internal sealed class ExplanationRuns(
         var element = Target ??= Largest(tensor.Datatype, data, width);
         if (element < 0 || element >= width)
             throw new InvalidInputException(
-                $"model {version}: explain.target: expected 0 to {width - 1}, got {element}. The target is an index into each row of the output '{output}'."
+                $"model {version}: explain.target: expected 0 to {width - 1}, got {element}. 'target' is the index of the column to explain in the output '{output}'."
             );
         for (var i = 0; i < values.Length; i++)
             values[i] = TensorElement.Number(tensor.Datatype, data, (i * width) + element);

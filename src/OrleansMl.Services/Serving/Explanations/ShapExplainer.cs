@@ -163,7 +163,7 @@ public sealed class ShapExplainer(
         );
         return values?.Values.Count < job.Count
             ? throw new InvalidInputException(
-                $"instances: the request has {job.Count:N0} rows, but only about {values.Values.Count:N0} rows per request can be explained with this model and background data. Send fewer rows at a time, or use fewer background rows."
+                $"instances: the request has {job.Count:N0} rows. With this model and background data, only about {values.Values.Count:N0} rows per request can be explained. Send fewer rows at a time, or use fewer background rows."
             )
             : values;
     }

@@ -63,7 +63,7 @@ public sealed class VersionWarmUp(
         }
         if (refusals.Count > 0)
             throw new ConflictException(
-                $"Model version {version} is not ready to serve, so your change to route requests to it was not applied. {string.Join(' ', refusals.Concat(silent))} Fix the problem, or force the change."
+                $"Model version {version} is not ready to serve, so traffic was not switched to it and nothing was changed. {string.Join(' ', refusals.Concat(silent))} Fix the problem, or force the change."
             );
         if (silent.Count > 0)
             throw new UnavailableException(

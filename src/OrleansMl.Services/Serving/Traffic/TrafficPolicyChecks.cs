@@ -26,15 +26,15 @@ public static class TrafficPolicyChecks
             + (traffic.Bandit is null ? 0 : 1);
         if (modes > 1)
             problems.Add(
-                "traffic: expected at most one of split, canary and bandit, because each of them routes the same requests."
+                "traffic: expected at most one of 'split', 'canary' and 'bandit'. They are alternative ways to divide requests among versions."
             );
         if (traffic.Split is null || traffic.Aliases is null)
-            problems.Add("traffic: split and aliases can't be null; omit them instead.");
+            problems.Add("traffic: 'split' and 'aliases' can't be null; omit them instead.");
         if (!Enum.IsDefined(traffic.Outcome))
-            problems.Add($"traffic.outcome: expected binary or number, got {traffic.Outcome}.");
+            problems.Add($"traffic.outcome: expected 'binary' or 'number', got {traffic.Outcome}.");
         if (traffic.Aliases?.Count > MaxAliases)
             problems.Add(
-                $"traffic.aliases: expected at most {MaxAliases}, got {traffic.Aliases.Count}."
+                $"traffic.aliases: expected at most {MaxAliases} aliases, got {traffic.Aliases.Count}."
             );
         Split(traffic.Split ?? []);
         if (traffic.Shadow is { } shadow)
@@ -90,7 +90,7 @@ public static class TrafficPolicyChecks
             var versions = bandit.Versions ?? [];
             if (versions.Count is < 2 or > MaxArms)
                 problems.Add(
-                    $"traffic.bandit.versions: expected 2 to {MaxArms}, got {versions.Count}."
+                    $"traffic.bandit.versions: expected 2 to {MaxArms} versions, got {versions.Count}."
                 );
             else if (!(bandit.MinShare >= 0 && bandit.MinShare <= 1.0 / versions.Count))
                 problems.Add(
@@ -130,7 +130,7 @@ public static class TrafficPolicyChecks
             Missing(model, canary.Version) is null
             && ModelRoutes.Resolve(model, canary.Version).Version == stable
         )
-            yield return $"traffic.canary.version: '{canary.Version}' is version {stable}, which already has the alias '{canary.Alias}'.";
+            yield return $"traffic.canary.version: '{canary.Version}' refers to version {stable}, which already has the alias '{canary.Alias}'. Choose a different version to roll out.";
     }
 
     /// <summary>What is wrong with the versions among which it shares out calls: a call that fits one must fit all.</summary>
@@ -145,11 +145,11 @@ public static class TrafficPolicyChecks
                 .Select(input => input.Name)
                 .FirstOrDefault(name => Form(first, name) != Form(other, name));
             if (differs is not null)
-                yield return $"traffic: expected versions that take the same inputs, got '{differs}' as {Form(first, differs)} in version {first.Id.Version} and as {Form(other, differs)} in version {other.Id.Version}.";
+                yield return $"traffic: expected versions that take the same inputs. Input '{differs}' is {Form(first, differs)} in version {first.Id.Version}, but {Form(other, differs)} in version {other.Id.Version}.";
             else if (
                 SignatureChanges.FindOtherColumns(first.Signature, other.Signature) is { } change
             )
-                yield return $"traffic: expected versions that take the same inputs, but compared with version {first.Id.Version}, version {other.Id.Version} {change}.";
+                yield return $"traffic: expected versions that take the same inputs. Unlike version {first.Id.Version}, version {other.Id.Version} {change}.";
         }
     }
 
@@ -182,7 +182,7 @@ public static class TrafficPolicyChecks
     private static string Form(ModelVersionSnapshot version, string name) =>
         version.Signature.Inputs.FirstOrDefault(input => input.Name == name) is { } input
             ? $"{input.Datatype} [{string.Join(", ", input.Shape)}]{(input.Columns is null ? "" : " with named columns")}"
-            : "no input";
+            : "absent";
 
     private static string? Missing(ModelSnapshot model, string reference)
     {

@@ -67,7 +67,7 @@ internal static class SqliteFunctions
         );
         if (unknown is not null)
             throw new SqlExpressionException(
-                $"to use '%{unknown}', swap the arguments: strftime(timestamp, format). The form strftime(format, timestamp) does not support that specifier"
+                $"to use the format specifier '%{unknown}', swap the arguments: strftime(timestamp, format). The form strftime(format, timestamp) does not support that specifier"
             );
 
         return Call(
