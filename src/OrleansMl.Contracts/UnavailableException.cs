@@ -23,7 +23,7 @@ public sealed class UnavailableException : Exception
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>Whether the call was not started because it could not have finished within its timeout.</summary>
+    /// <summary>Whether the call was rejected before it started, because it would have exceeded its timeout.</summary>
     [Id(1)]
     public bool IsTimeout { get; init; }
 }

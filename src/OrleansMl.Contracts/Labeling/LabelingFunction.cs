@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Labeling;
 [Alias("oml.LabelingFunction")]
 public sealed record LabelingFunction
 {
-    /// <summary>The function's name within the labeling definition that uses the function.</summary>
+    /// <summary>The name under which the labeling definition lists this function.</summary>
     [Id(0)]
     public required string Name { get; init; }
 

@@ -23,7 +23,7 @@ public sealed record LabelingResult
     /// <summary>The number of rows that have a human label.</summary>
     public long HumanRows { get; init; }
 
-    /// <summary>The number of rows that the label model labeled from the votes of labeling functions.</summary>
+    /// <summary>The number of rows whose label was inferred from the votes of labeling functions.</summary>
     public long FunctionRows { get; init; }
 
     /// <summary>The number of source rows that have neither a labeling function's vote nor a human label.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Labeling;
 
-/// <summary>A version of a labeling, which defines a dataset's classes and labeling functions.</summary>
+/// <summary>One version of a labeling definition, which lists the classes and the labeling functions for a dataset.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LabelingSnapshot")]
 public sealed record LabelingSnapshot
@@ -36,7 +36,7 @@ public sealed record LabelingSnapshot
     [Id(6)]
     public required IReadOnlyList<string> Classes { get; init; }
 
-    /// <summary>The dataset column that contains existing human labels; null if the labeling does not name a label column to read.</summary>
+    /// <summary>The dataset column that contains existing human labels. Null if no such column is configured.</summary>
     [Id(7)]
     public string? KnownLabels { get; init; }
 

@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Lineage;
 
 /// <summary>
-/// The lineage of a resource: either everything that the resource was derived from, or everything derived from the resource. Indirect
+/// The lineage of a resource in one direction: upstream to its sources, or downstream to everything derived from it. Indirect
 /// derivations are included.
 /// </summary>
 public sealed record LineageSnapshot

@@ -18,8 +18,8 @@ public sealed record AliasMove
     public int? Version { get; init; }
 
     /// <summary>
-    /// If a version is given, the alias moves only if it currently points to that version. The value 0 requires that the alias does not
-    /// exist yet.
+    /// An optional guard against concurrent changes: the alias moves only if it currently points to this version. Pass 0 to require that
+    /// the alias does not exist yet.
     /// </summary>
     [Id(3)]
     public int? Expected { get; init; }

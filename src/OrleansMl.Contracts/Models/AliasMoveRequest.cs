@@ -7,8 +7,8 @@ public sealed record AliasMoveRequest
     public required int Version { get; init; }
 
     /// <summary>
-    /// If a version is given, the alias moves only if it currently points to that version. The value 0 requires that the alias does not
-    /// exist yet.
+    /// An optional guard against concurrent changes: the alias moves only if it currently points to this version. Pass 0 to require that
+    /// the alias does not exist yet.
     /// </summary>
     public int? Expected { get; init; }
 

@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Models;
 public sealed record DataRequirement
 {
     /// <summary>
-    /// The dataset version that the training configuration names, before features from the feature store were joined to it. Null if the
+    /// The dataset version given in the training configuration. It does not include any features that were joined from the feature store. Null if the
     /// model was not trained in OrleansMl.
     /// </summary>
     [Id(0)]

@@ -16,7 +16,7 @@ public interface IModelGrain : IGrainWithStringKey
     );
 
     /// <summary>
-    /// Registers a model version that is only stored and cannot be served, and returns the version's number. The registration is durable
+    /// Registers a model version for storage only, and returns its number. Such a version cannot be served. The registration is durable
     /// when the call returns.
     /// </summary>
     [Alias("RegisterStoredVersion")]
@@ -26,7 +26,7 @@ public interface IModelGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns the number that the model's next version will get, which is 1 if no model has used this name.</summary>
+    /// <summary>Returns the number that the model's next version will get. The number is 1 if the model name has never been used.</summary>
     [Alias("GetNextVersion")]
     Task<int> GetNextVersionAsync(CancellationToken cancellationToken);
 
@@ -50,7 +50,7 @@ public interface IModelGrain : IGrainWithStringKey
     Task<ModelVersionSnapshot?> GetVersionAsync(int version, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Resolves <c>latest</c>, an alias or a numeric string to a version number, or returns null if no version matches. An empty string
+    /// Resolves <c>latest</c>, an alias or a numeric string to a version number. Returns null if no version matches. An empty string
     /// resolves to <c>champion</c> if that alias exists, otherwise to the latest version.
     /// </summary>
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]

@@ -2,7 +2,10 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Models;
 
-/// <summary>Stores the record of one model version, which the model's grain writes once. The grain's key is the version's id, such as <c>churn@7</c>.</summary>
+/// <summary>
+/// Stores the record of one model version. The record is written once, at registration. This grain's key is the version's id, such as
+/// <c>churn@7</c>.
+/// </summary>
 [Alias("oml.IModelVersionGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]

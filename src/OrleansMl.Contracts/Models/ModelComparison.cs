@@ -33,8 +33,7 @@ public sealed record ModelComparison
     public required Datasets.DatasetVersionId Dataset { get; init; }
 
     /// <summary>
-    /// The number of rows that <see cref="Against"/> can score but <see cref="Model"/> cannot. Rows that only <see cref="Against"/> can
-    /// score are excluded from the comparison.
+    /// The number of rows that <see cref="Against"/> can score but <see cref="Model"/> cannot. These rows are excluded from the comparison.
     /// </summary>
     public long Unanswered { get; init; }
 

@@ -10,8 +10,8 @@ public sealed record ModelHistory
     public required string Model { get; init; }
 
     /// <summary>
-    /// The metric by which the versions are compared. The metric is the accuracy of the model's first output, or R² (<c>r2</c>) if that
-    /// output is numeric.
+    /// The metric by which the versions are compared. It is measured on the model's first output: accuracy for classification, and R²
+    /// (<c>r2</c>) for regression.
     /// </summary>
     [Id(1)]
     public required string Metric { get; init; }

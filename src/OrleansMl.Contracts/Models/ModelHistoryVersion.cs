@@ -33,13 +33,13 @@ public sealed record ModelHistoryVersion
     public double? Forgetting { get; init; }
 
     /// <summary>
-    /// The scores of this version and of the version from which it was warm-started. The scores are broken down by the dataset versions
-    /// that added the evaluated rows.
+    /// The scores on older and newer rows, grouped by when the rows were added to the dataset. Each group also has the score of the
+    /// parent model, from which this one was warm-started.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<Training.EvaluationPart> Parts { get; init; } = [];
 
-    /// <summary>Whether the version comes from online learning, whose score is measured on events instead of test rows.</summary>
+    /// <summary>Whether the version comes from online learning. Such a version is scored on incoming events instead of test rows.</summary>
     [Id(7)]
     public bool IsScoredOnEvents { get; init; }
 }

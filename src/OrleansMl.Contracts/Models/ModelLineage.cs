@@ -15,7 +15,7 @@ public sealed record ModelLineage
     [Id(1)]
     public Training.TrainingRunId? Run { get; init; }
 
-    /// <summary>The number of the training run's attempt that produced the model version.</summary>
+    /// <summary>Which attempt of the training run produced the model version.</summary>
     [Id(2)]
     public int? Attempt { get; init; }
 
@@ -46,7 +46,7 @@ public sealed record ModelLineage
     public DataRequirement? Data { get; init; }
 
     /// <summary>
-    /// The ONNX file as it was uploaded, if an imported model's graph had to be rewritten for serving. Null if the uploaded file is served
+    /// The ONNX file as it was uploaded, before its graph was rewritten for serving. Null if the uploaded file is served
     /// unchanged.
     /// </summary>
     [Id(20)]

@@ -30,7 +30,8 @@ public sealed record ModelRegistration
     public IReadOnlyList<Training.Evaluation> Evaluations { get; init; } = [];
 
     /// <summary>
-    /// The conditions that the new version must all meet to receive the alias <see cref="PromotionAlias"/>. If the list is empty, the alias
+    /// The conditions for promotion. The new version must meet all of them to receive the alias <see cref="PromotionAlias"/>. If the list
+    /// is empty, the alias
     /// does not move.
     /// </summary>
     [Id(6)]
@@ -44,12 +45,15 @@ public sealed record ModelRegistration
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
-    /// <summary>The pipeline's definition, if the version is a pipeline. For a pipeline, <see cref="Onnx"/> is the artifact ID of this definition. A model's versions are either all pipelines or all ordinary models.</summary>
+    /// <summary>
+    /// The pipeline's definition, if the version is a pipeline. A pipeline has no ONNX file, so <see cref="Onnx"/> holds the artifact ID
+    /// of the definition instead. A model's versions are either all pipelines or all ordinary models.
+    /// </summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 
     /// <summary>
-    /// If a number is given, the new version is registered only if the model's latest version has that number. The value 0 requires that
+    /// An optional guard against concurrent changes: registration succeeds only if the model's latest version has this number. Pass 0 to require that
     /// the model has no versions yet.
     /// </summary>
     [Id(10)]
@@ -67,8 +71,8 @@ public sealed record ModelRegistration
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>
-    /// The reason why requests to an imported model version cannot be batched, or an empty string if batching is possible. Null if batching
-    /// was not checked at registration, in which case each silo checks when it loads the version.
+    /// Why requests to this imported model cannot be batched. Empty if batching is possible. Null if batching was not checked at
+    /// registration. Each silo then runs the check when it loads the model.
     /// </summary>
     [Id(13)]
     public string? Unbatched { get; init; }

@@ -38,13 +38,13 @@ public sealed record ModelSignature
     public string? ProbabilitiesOutput { get; init; }
 
     /// <summary>
-    /// The original class values that the output <see cref="LabelOutput"/> returns, ordered by class index. Null unless the classes were
+    /// The original class values that the output <see cref="LabelOutput"/> returns, ordered by class index. Set only if the classes were
     /// renamed when the model was imported.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<string>? ClassValues { get; init; }
 
-    /// <summary>Whether the ONNX file has a fixed batch size of 1, so that the server runs it once for each row of a request.</summary>
+    /// <summary>Whether the ONNX file has a fixed batch size of 1. If so, the server runs the model once for each row of a request.</summary>
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool RowByRow { get; init; }

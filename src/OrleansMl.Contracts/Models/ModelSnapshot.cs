@@ -12,8 +12,7 @@ public sealed record ModelSnapshot
     public required string Name { get; init; }
 
     /// <summary>
-    /// The number of the latest version that can be served. The value is 0 if the model has only versions that are stored but cannot be
-    /// served (<see cref="StoredVersions"/>).
+    /// The number of the latest version that can be served. The value is 0 if no version can be served (see <see cref="StoredVersions"/>).
     /// </summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
@@ -50,8 +49,8 @@ public sealed record ModelSnapshot
     public IReadOnlyList<VersionProposal> Proposals { get; init; } = [];
 
     /// <summary>
-    /// The model format, such as <c>sklearn</c>, of each version that an MLflow client registered without an ONNX file. Versions without an
-    /// ONNX file are stored but cannot be served. Null if MLflow clients registered no versions without an ONNX file.
+    /// The versions that MLflow clients registered without an ONNX file. Each entry gives the model's format, such as <c>sklearn</c>.
+    /// These versions are stored but cannot be served. Null if there are none.
     /// </summary>
     [Id(9)]
     public IReadOnlyDictionary<int, string>? StoredVersions { get; init; }

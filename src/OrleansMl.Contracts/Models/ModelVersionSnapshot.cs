@@ -41,7 +41,10 @@ public sealed record ModelVersionSnapshot
     [Id(8)]
     public string RegisteredBy { get; init; } = "";
 
-    /// <summary>The pipeline's definition in YAML or JSON; null for an ordinary model. For a pipeline, <see cref="Onnx"/> is the artifact ID of this definition.</summary>
+    /// <summary>
+    /// The pipeline's definition in YAML or JSON; null for an ordinary model. A pipeline has no ONNX file, so <see cref="Onnx"/> holds
+    /// the artifact ID of the definition instead.
+    /// </summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 
@@ -52,13 +55,16 @@ public sealed record ModelVersionSnapshot
     [Id(10)]
     public Artifacts.ArtifactId? Golden { get; init; }
 
-    /// <summary>Notes about the version, one sentence each. A note comes from training, or explains why an alias was not moved to this version.</summary>
+    /// <summary>
+    /// Notes about the version, one sentence each. They include remarks from training, and the reason why an alias was not moved to this
+    /// version.
+    /// </summary>
     [Id(11)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>
-    /// The reason why requests to an imported model version cannot be batched, or an empty string if batching is possible. Null if batching
-    /// was not checked at registration, in which case each silo checks when it loads the version.
+    /// Why requests to this imported model cannot be batched. Empty if batching is possible. Null if batching was not checked at
+    /// registration. Each silo then runs the check when it loads the model.
     /// </summary>
     [Id(12)]
     public string? Unbatched { get; init; }

@@ -19,8 +19,8 @@ public sealed record PromotedVersion
     public ModelComparison? Comparison { get; init; }
 
     /// <summary>
-    /// Whether the version was rejected because of its scores in the comparison. A rejection based on scores is reproducible for the same
-    /// versions and rows, so an identical task can reuse the decision.
+    /// Whether the version was rejected because of its scores in the comparison. Repeating the comparison would give the same scores, so
+    /// an identical promotion task can reuse this decision.
     /// </summary>
     public bool IsLasting { get; init; }
 }

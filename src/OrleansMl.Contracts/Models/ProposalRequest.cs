@@ -7,7 +7,7 @@ public sealed record ProposalRequest
     public string? Reason { get; init; }
 
     /// <summary>
-    /// Whether approving the version leaves the alias <c>champion</c> unchanged, so that a canary rollout or a flow can move the alias
+    /// Whether to approve the version without giving it the alias <c>champion</c>. A canary rollout or a flow can then move the alias
     /// later.
     /// </summary>
     public bool KeepsAlias { get; init; }

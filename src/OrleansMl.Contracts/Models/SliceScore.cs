@@ -16,14 +16,14 @@ public sealed record SliceScore
     public required long Rows { get; init; }
 
     /// <summary>
-    /// The model's metrics on the slice. The Brier score (<c>brier</c>) is summed over the classes, so it ranges from 0 to 2. For two
-    /// classes, <c>brier</c> is therefore twice the Brier score that a model report shows. The metric <c>calibrationError</c> is computed
+    /// The model's metrics on the slice. The Brier score (<c>brier</c>) is summed over the classes, so it ranges from 0 to 2. For a
+    /// binary classifier, model reports show half this value. The metric <c>calibrationError</c> is computed
     /// from the probability of the predicted class.
     /// </summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();
 
-    /// <summary>The class that precision, recall, F1 and PR AUC refer to. Null unless these metrics were computed for an output with two classes.</summary>
+    /// <summary>The class that precision, recall, F1 and PR AUC refer to. Set only if these metrics were computed for a binary classifier.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PositiveClass { get; init; }
 
@@ -42,7 +42,8 @@ public sealed record SliceScore
     }
 
     /// <summary>
-    /// The amount by which the model's mean loss per row is lower than the reference model's. The loss is log loss for classification,
+    /// The reference model's mean loss minus this model's mean loss. A positive value means that this model is better. The loss is log
+    /// loss for classification,
     /// squared error for regression and pinball loss for quantile regression. Null if there is no reference model to compare with.
     /// </summary>
     public double? Gain { get; init; }

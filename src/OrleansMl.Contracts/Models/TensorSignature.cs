@@ -25,12 +25,12 @@ public sealed record TensorSignature
     [Id(3)]
     public bool AllowsMissing { get; init; }
 
-    /// <summary>The name of the table column that corresponds to this input or output, if the column's name differs from the tensor's name.</summary>
+    /// <summary>The table column that corresponds to this input or output. Set only if the column and the tensor have different names.</summary>
     [Id(4)]
     public string? Column { get; init; }
 
     /// <summary>
-    /// The column type of an input to a model trained in OrleansMl. The column type determines how values in strings, files and JSON are
+    /// The input's column type, if the model was trained in OrleansMl. The column type determines how values in strings, files and JSON are
     /// parsed. If the column type is null, values are parsed according to the tensor's datatype.
     /// </summary>
     [Id(5)]
@@ -44,7 +44,7 @@ public sealed record TensorSignature
     public IReadOnlyList<string> Values { get; init; } = [];
 
     /// <summary>
-    /// The names of the dimensions in <see cref="Shape"/> for an imported model, with an empty string for each unnamed dimension.
+    /// The names of the dimensions in <see cref="Shape"/>, for an imported model. An unnamed dimension has an empty string.
     /// Dimensions with the same name must have the same length in a request. Null for a model trained in OrleansMl, where the first
     /// dimension is always the batch dimension. The property is also null if the model was imported by an older release that did not read
     /// dimension names.
@@ -72,7 +72,7 @@ public sealed record TensorSignature
 
     /// <summary>
     /// The value that replaces a missing value of this input when a file or dataset is scored. The value is formatted as in a CSV file.
-    /// Only inputs that had no missing values in training have an imputed value. Null if nothing is imputed.
+    /// Imputation applies only to inputs that were always present in the training data. Null if nothing is imputed.
     /// </summary>
     [Id(11)]
     public string? ImputedValue { get; init; }
@@ -86,15 +86,16 @@ public sealed record TensorSignature
     public DecisionThreshold? Threshold { get; init; }
 
     /// <summary>
-    /// The names of the k table columns, in order, that fill an imported model's input of shape [N, k]. Null if no columns were named when
+    /// The table columns that make up this input, in order. Used for imported models that take k features as one tensor of shape [N, k].
+    /// Null if no columns were named when
     /// the model was imported.
     /// </summary>
     [Id(30)]
     public IReadOnlyList<string>? Columns { get; init; }
 
     /// <summary>
-    /// The zero-based positions of the columns in which this input does not accept missing values. The list applies to an imported model's
-    /// input of shape [N, k] that otherwise allows missing values. Null if every column may be missing.
+    /// The zero-based positions of the columns in which this input does not accept missing values. Used for imported models that take k
+    /// columns as one tensor and accept missing values in only some of them. Null if every column may be missing.
     /// </summary>
     [Id(31)]
     public IReadOnlyList<int>? RequiredColumns { get; init; }

@@ -3,7 +3,10 @@ namespace OrleansMl.Contracts.Models;
 /// <summary>The review stage of a model version.</summary>
 public enum VersionStage
 {
-    /// <summary>The version was trained or imported, but has no pending or approved proposal and has never had the alias <c>champion</c>.</summary>
+    /// <summary>
+    /// The stage of a newly trained or imported version. The version has never been the <c>champion</c>, and no proposal to promote it is
+    /// pending or approved.
+    /// </summary>
     Experiment,
 
     /// <summary>The version was proposed for the alias <c>champion</c> and may already be approved, but has not received the alias yet.</summary>

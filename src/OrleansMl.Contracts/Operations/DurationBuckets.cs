@@ -14,7 +14,7 @@ public static class DurationBuckets
     /// </summary>
     public const int PerDecade = 50;
 
-    /// <summary>Returns the histogram bucket bounds from one power of ten to another, including both ends.</summary>
+    /// <summary>Returns histogram bucket bounds for a range such as 0.001 to 100. Both ends are powers of ten and are included.</summary>
     /// <param name="shortest">The base-10 exponent of the smallest bound. For example, −6 means one microsecond if durations are in seconds.</param>
     /// <param name="longest">The base-10 exponent of the largest bound.</param>
     /// <param name="perDecade">The number of bucket bounds for each tenfold increase in duration.</param>

@@ -32,7 +32,7 @@ public sealed record SiloSnapshot
     [Id(5)]
     public long MemoryBytes { get; init; }
 
-    /// <summary>The silo's labels, as key-value pairs that a task can require.</summary>
+    /// <summary>The silo's labels, as key-value pairs. A task can ask to run only on silos with certain labels.</summary>
     [Id(6)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
@@ -42,8 +42,8 @@ public sealed record SiloSnapshot
     public string? GatewayUrl { get; init; }
 
     /// <summary>
-    /// The silo's software version, with the abbreviated commit hash if known. Null if the silo has left the cluster, or runs release
-    /// 0.1.0, which does not report its version.
+    /// The silo's software version, with the abbreviated commit hash if known. Null if the silo has left the cluster. Silos on release
+    /// 0.1.0 do not report a version either.
     /// </summary>
     [Id(8)]
     public string? Version { get; init; }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Privacy;
 [Alias("oml.BudgetCharge")]
 public sealed record BudgetCharge
 {
-    /// <summary>The ID of the run that was charged. A caller who is not allowed to read the run sees the name of the run's project instead.</summary>
+    /// <summary>The ID of the run that was charged. Callers without read access to the run see only its project's name.</summary>
     [Id(0)]
     public required string Run { get; init; }
 

@@ -30,8 +30,8 @@ public sealed record PrivacyGuarantee
     public required double ClipNorm { get; init; }
 
     /// <summary>
-    /// Short descriptions of the data and results that the privacy guarantee does not cover. Data and results are not covered if the run
-    /// used or published them without adding noise.
+    /// Short descriptions of the data and results that the privacy guarantee does not cover. The run used or published these items
+    /// without adding noise.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<string> NotCovered { get; init; } = [];

@@ -11,15 +11,15 @@ public sealed record PrivacyPolicy
     /// <summary>The maximum number of columns that a privacy policy can describe.</summary>
     public const int MaxColumns = 2_000;
 
-    /// <summary>The ε that all runs together may spend.</summary>
+    /// <summary>The total ε budget, shared by all training runs on the dataset.</summary>
     [Id(0)]
-    [Key("The epsilon that all runs together may spend.")]
+    [Key("The total epsilon budget, shared by all training runs on the dataset.")]
     [Range(0, 1_000)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The δ that all runs together may spend.</summary>
+    /// <summary>The total δ budget, shared by all training runs on the dataset.</summary>
     [Id(1)]
-    [Key("The delta that all runs together may spend.")]
+    [Key("The total delta budget, shared by all training runs on the dataset.")]
     [Range(0, 0.1)]
     public double Delta { get; init; } = 1e-4;
 
@@ -30,7 +30,7 @@ public sealed record PrivacyPolicy
     [Id(2)]
     [Key(
         "The approximate number of training rows.",
-        Unset = "their number, rounded to one significant digit"
+        Unset = "the actual row count, rounded to one significant digit"
     )]
     [Range(2, int.MaxValue)]
     public long? Rows { get; init; }

@@ -15,7 +15,10 @@ public sealed record PublicColumn
 
     /// <summary>The lower end of the column's usual range.</summary>
     [Id(0)]
-    [Key("The lower end of the usual range of a number, vector or image.", Unset = "none")]
+    [Key(
+        "The lower end of the column's usual range. Applies to number, vector and image columns.",
+        Unset = "none"
+    )]
     [Range(-1e18, 1e18)]
     public double? Min { get; init; }
 

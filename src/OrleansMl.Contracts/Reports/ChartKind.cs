@@ -4,8 +4,7 @@ namespace OrleansMl.Contracts.Reports;
 public enum ChartKind
 {
     /// <summary>
-    /// A line chart, with one line through the points of each series. If a series has no X values, its points are placed at the chart's
-    /// categories.
+    /// A line chart, with one line through the points of each series. If a series has no X values, the chart's categories serve as the X axis.
     /// </summary>
     Line = 0,
 

@@ -15,13 +15,13 @@ public sealed record MetricChange
     /// </summary>
     public ReportMetric? Against { get; init; }
 
-    /// <summary>The evaluated version's metric value minus the reference version's value; null unless both reports contain the metric.</summary>
+    /// <summary>The change in the metric from the reference version to the evaluated version. Null if either report lacks the metric.</summary>
     public double? Difference => Model?.Value - Against?.Value;
 
     /// <summary>
     /// The result of comparing the metric between the two model versions: <c>better</c>, <c>worse</c> or <c>within noise</c>. The result is
-    /// <c>within noise</c> if the two 95% confidence intervals overlap. Null if the metric has no confidence intervals, or if neither
-    /// higher nor lower values are better.
+    /// <c>within noise</c> if the two 95% confidence intervals overlap. Null if the metric has no confidence intervals, or has no
+    /// preferred direction (higher or lower).
     /// </summary>
     public string? Verdict
     {

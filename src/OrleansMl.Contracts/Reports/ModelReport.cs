@@ -20,8 +20,7 @@ public sealed record ModelReport
     public DatasetVersionId? Dataset { get; init; }
 
     /// <summary>
-    /// The dataset version that contains the model's training rows. Null unless the training rows come from a different dataset version
-    /// than the evaluated rows (<see cref="Dataset"/>).
+    /// The dataset version that contains the model's training rows. Set only if it differs from <see cref="Dataset"/>.
     /// </summary>
     public DatasetVersionId? TrainingDataset { get; init; }
 

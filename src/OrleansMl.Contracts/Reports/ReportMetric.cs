@@ -17,6 +17,6 @@ public sealed record ReportMetric
     /// <summary>The metric's 95% confidence interval; null if no interval was computed.</summary>
     public ConfidenceInterval? Interval { get; init; }
 
-    /// <summary>Whether higher values of the metric are better; null if neither higher nor lower values are better.</summary>
+    /// <summary>True if higher values are better, and false if lower values are better. Null if the metric has no preferred direction.</summary>
     public bool? HigherIsBetter { get; init; }
 }

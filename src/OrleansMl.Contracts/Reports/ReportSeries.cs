@@ -9,7 +9,7 @@ public sealed record ReportSeries
     /// <summary>The name of the series, as shown in the chart's legend. In a heat map, the name labels the series' row.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The X values; empty if the points belong to the chart's categories.</summary>
+    /// <summary>The X values; empty if the chart's categories serve as the X axis.</summary>
     public IReadOnlyList<double> X { get; init; } = [];
 
     /// <summary>The Y values.</summary>
@@ -22,7 +22,7 @@ public sealed record ReportSeries
     public IReadOnlyList<double> High { get; init; } = [];
 
     /// <summary>
-    /// The position of each point of a scatter plot on the color scale, from 0 (low) to 1 (high). NaN means that the point has no color
+    /// The color of each point in a scatter plot, on a scale from 0 (low) to 1 (high). NaN means that the point has no color
     /// value.
     /// </summary>
     public IReadOnlyList<double> Color { get; init; } = [];

@@ -65,7 +65,7 @@ public sealed record ReportSummary
         new Dictionary<string, string>();
 
     /// <summary>
-    /// The dataset version that contains the training rows, if it differs from the evaluated dataset version; see
+    /// The dataset version that contains the training rows. Set only if the model was evaluated on a different one; see
     /// <see cref="ModelReport.TrainingDataset"/>.
     /// </summary>
     [Id(12)]

@@ -18,7 +18,8 @@ public sealed record SearchState
     public DatasetVersionId? TrainingSet { get; init; }
 
     /// <summary>
-    /// The date column that the search chose for time-based validation, because it found the target to be autocorrelated over time. The
+    /// The date column that the search chose for time-based validation. The search chooses one when it finds that the target is
+    /// autocorrelated over time. The
     /// value is null if the search did not choose a date column.
     /// </summary>
     public string? DetectedTime { get; init; }
@@ -26,7 +27,7 @@ public sealed record SearchState
     /// <summary>The final model's scores on the test split, which no trial has seen. The test scores are null if the dataset has no test split.</summary>
     public Evaluation? Test { get; init; }
 
-    /// <summary>The model under which the best result is registered.</summary>
+    /// <summary>The model name under which the best result is registered.</summary>
     public required string Model { get; init; }
 
     /// <summary>The metrics to optimize, the primary metric first.</summary>
@@ -45,8 +46,7 @@ public sealed record SearchState
     public required int Parallel { get; init; }
 
     /// <summary>
-    /// The best configurations of earlier searches on similar datasets, by search space. A new search tries the best configurations of
-    /// earlier searches in its first trials.
+    /// The best configurations of earlier searches on similar datasets, by search space. A new search uses them for its first trials.
     /// </summary>
     public IReadOnlyDictionary<
         string,
@@ -55,8 +55,8 @@ public sealed record SearchState
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
     /// <summary>
-    /// Whether the search starts with one quick trial of each model family. <c>IsAnytime</c> is false if a silo of release 0.2.0 might run
-    /// the search, so that all silos follow that release's sequence of trials.
+    /// Whether the search starts with one quick trial of each model family. Release 0.2.0 orders its trials differently. For
+    /// compatibility, this property is false if a silo on that release might run the search.
     /// </summary>
     public bool IsAnytime { get; init; }
 
@@ -67,8 +67,8 @@ public sealed record SearchState
     public IReadOnlyList<string> UntriedFamilies { get; init; } = [];
 
     /// <summary>
-    /// The estimated time budget, in seconds, that the search would need to try the <see cref="UntriedFamilies"/> too. The estimate is null
-    /// unless the search ran out of time before it tried every model family.
+    /// The estimated time budget, in seconds, that the search would need to try the <see cref="UntriedFamilies"/> too. Set only if the
+    /// search ran out of time before it tried every model family.
     /// </summary>
     public long? SuggestedBudgetSeconds { get; init; }
 
@@ -108,7 +108,10 @@ public sealed record SearchState
         init;
     }
 
-    /// <summary>A phrase that says how the confidence intervals treat correlated rows. The phrase is null if the scores have no confidence intervals.</summary>
+    /// <summary>
+    /// A short description of how the confidence intervals account for correlation between rows. Null if the scores have no confidence
+    /// intervals.
+    /// </summary>
     public string? IntervalMethod { get; init; }
 
     /// <summary>The scores of a baseline that predicts a constant.</summary>

@@ -45,8 +45,8 @@ public sealed record SearchTrial
         new Dictionary<string, double>();
 
     /// <summary>
-    /// The value of the search's primary metric on each fold. The fold scores are empty if the primary metric depends on a tuned decision
-    /// threshold, or if release 0.2.0 ran the trial.
+    /// The value of the search's primary metric on each fold. Empty if that metric depends on a tuned decision threshold. Trials from
+    /// release 0.2.0 have no fold scores either.
     /// </summary>
     public IReadOnlyList<double> FoldScores { get; init; } = [];
 

@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// The settings for batching and queueing concurrent requests to a model version. An imported model is batched only if all its inputs
-/// and outputs have the same named first dimension. Batching an imported model also requires that a check at import produced the same
-/// predictions with and without batching.
+/// The settings for batching and queueing concurrent requests to a model version. An imported model is batched only if the first
+/// dimension has the same name, such as <c>batch</c>, in all inputs and outputs. The model must also pass a check at import: it must
+/// give the same predictions with and without batching.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.BatchingPolicy")]
@@ -30,8 +30,8 @@ public sealed record BatchingPolicy
     public int MaxBatchSize { get; init; } = 32;
 
     /// <summary>
-    /// How long the first request of a batch waits for more requests, in microseconds, even when the model is idle. With a delay of
-    /// 0, only requests that queue up while the model is busy are batched. Default 0; at most 10,000,000.
+    /// How long the first request of a batch waits for more requests, in microseconds, even when the model is idle. With a delay of 0,
+    /// batches form only when requests queue up behind a busy model. Default 0; at most 10,000,000.
     /// </summary>
     [Id(2)]
     [Range(0, 10_000_000)]
@@ -46,8 +46,8 @@ public sealed record BatchingPolicy
     public int QueueLimit { get; init; } = 1_024;
 
     /// <summary>
-    /// The number of request priority levels, where level 1 is the highest priority. A request whose priority number exceeds the
-    /// number of levels gets the lowest priority. Default 10; 1 to 100.
+    /// The number of request priority levels, where level 1 is the highest priority. With 10 levels, for example, a request with priority
+    /// 15 is treated as priority 10. Default 10; 1 to 100.
     /// </summary>
     [Id(4)]
     [Range(1, 100)]
@@ -58,8 +58,8 @@ public sealed record BatchingPolicy
     public int DefaultPriority { get; init; } = 5;
 
     /// <summary>
-    /// The default request timeout in microseconds, which covers queueing and execution and applies to requests that set no timeout.
-    /// A request is rejected immediately (503) if the batches ahead of it are expected to make it miss its timeout. A request that
+    /// The timeout for requests that do not set their own, in microseconds. It covers queueing and execution. If the queue is so long
+    /// that a new request is expected to time out, the request is rejected immediately (503). A request that
     /// times out in the queue is never executed. A timeout of 0 means no time limit. Default 0; at most 3,600,000,000.
     /// </summary>
     [Id(6)]
@@ -67,7 +67,7 @@ public sealed record BatchingPolicy
     public long DefaultTimeoutMicroseconds { get; init; }
 
     /// <summary>
-    /// The number of concurrent executions of a version per silo, or 0 to use the silo's number of inference threads. Default 0; at
+    /// How many batches each silo can run concurrently for one model version. The value 0 allows one per inference thread. Default 0; at
     /// most 1,024.
     /// </summary>
     [Id(7)]
@@ -75,8 +75,8 @@ public sealed record BatchingPolicy
     public int Instances { get; init; }
 
     /// <summary>
-    /// Whether to batch requests even if it was not verified that batching preserves predictions. Enable this setting only if each
-    /// row's prediction depends on that row alone. The setting has no effect unless all inputs and outputs have a batch dimension.
+    /// Whether to batch requests without proof that the model gives the same predictions in a batch. Enable this setting only if each
+    /// row's prediction depends on that row alone. All inputs and outputs still need a batch dimension.
     /// Default false.
     /// </summary>
     [Id(8)]

@@ -14,8 +14,7 @@ public interface IModelInferenceGrain : IGrainWithStringKey
     /// <summary>Runs the model.</summary>
     /// <param name="reference">
     /// The model version to run: a version number, an alias or <c>latest</c>. If the reference is empty, the model's traffic policy
-    /// selects the version. With an empty reference and no traffic policy, the <c>champion</c> version is used, or the latest version
-    /// if there is no champion.
+    /// selects the version. Without a traffic policy, the default is the <c>champion</c>. A model without a champion uses its latest version.
     /// </param>
     /// <param name="key">
     /// An optional routing key of at most 200 characters, or null. A traffic split routes requests with the same key to the same
@@ -38,7 +37,9 @@ public interface IModelInferenceGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Returns the inputs and outputs of the model version that would serve a request with the given reference.</summary>
+    /// <summary>
+    /// Returns the inputs and outputs of a model version. <paramref name="reference"/> selects the version, as in an inference request.
+    /// </summary>
     /// <exception cref="NotFoundException">No such model or version.</exception>
     [Alias("Describe")]
     [ClientAccess(Permission.Read | Permission.Predict, ClientScope.Key)]

@@ -25,8 +25,8 @@ public sealed record InferenceRequest
 
     /// <summary>
     /// The pooled memory that holds the input tensors, or null if the tensors use ordinary garbage-collected memory. The caller
-    /// releases the pooled memory when the response arrives or the request is cancelled. Code that reads the inputs after the
-    /// caller's release must first take its own reference with <see cref="TensorMemory.Hold"/>. This property is not serialized.
+    /// releases the pooled memory when the response arrives or the request is cancelled. To keep reading the inputs after that, first
+    /// take your own reference with <see cref="TensorMemory.Hold"/>. This property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

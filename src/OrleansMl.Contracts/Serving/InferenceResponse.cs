@@ -39,8 +39,9 @@ public sealed record InferenceResponse
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
-    /// The pooled memory that holds the output tensors, or null if the tensors use ordinary garbage-collected memory. Code that reads
-    /// the outputs after the caller has released them must first take its own reference with <see cref="TensorMemory.Hold"/>. This
+    /// The pooled memory that holds the output tensors, or null if the tensors use ordinary garbage-collected memory. The caller releases
+    /// this memory when it is done with the response. To keep reading the outputs after that, first take your own reference with
+    /// <see cref="TensorMemory.Hold"/>. This
     /// property is not serialized.
     /// </summary>
     [JsonIgnore]

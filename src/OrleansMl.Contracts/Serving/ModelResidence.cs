@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>The state of a model version on one silo, where the version is loading, is loaded or has failed to load.</summary>
+/// <summary>The state of a model version on one silo: loading, loaded or failed.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ModelResidence")]
 public sealed record ModelResidence
@@ -23,7 +23,7 @@ public sealed record ModelResidence
     [Id(3)]
     public string Reason { get; init; } = "";
 
-    /// <summary>The number of bytes that the version counts against the silo's memory budget.</summary>
+    /// <summary>How much of the silo's memory budget this version takes up, in bytes.</summary>
     [Id(4)]
     public long MemoryBytes { get; init; }
 

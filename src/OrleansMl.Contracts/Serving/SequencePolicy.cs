@@ -4,8 +4,8 @@ namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
 /// The settings for serving stateful sequences of requests, which are identified by a <c>sequence_id</c>. The requests of a sequence
-/// run one at a time, and each request receives the state left by the previous request. The model version that served a sequence's
-/// first request serves the whole sequence. If the serving policy has no <c>sequences</c> section, the sequence parameters of
+/// run one at a time, and each request receives the state left by the previous request. A sequence stays on the model version that
+/// served its first request. If the serving policy has no <c>sequences</c> section, the sequence parameters of
 /// requests are ignored.
 /// </summary>
 [GenerateSerializer, Immutable]
@@ -68,8 +68,7 @@ public sealed record SequencePolicy
 
     /// <summary>
     /// The maximum total size of the responses that a sequence stores for retries, 1 byte to 1 MiB. The oldest stored responses are
-    /// evicted first. If a request has an ID and its response alone exceeds the size limit, the request is rejected and has no
-    /// effect.
+    /// evicted first. If a request with an ID produces a response that is too large to store, the request is rejected and has no effect.
     /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(7)]

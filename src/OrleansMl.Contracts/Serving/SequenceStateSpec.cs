@@ -9,7 +9,7 @@ public sealed record SequenceStateSpec
     [Id(0)]
     public required string Input { get; init; }
 
-    /// <summary>The model output that produces the sequence's state, which must have the same datatype as the state input.</summary>
+    /// <summary>The model output that produces the sequence's state. Its datatype must match that of the input that receives the state.</summary>
     [Id(1)]
     public required string Output { get; init; }
 

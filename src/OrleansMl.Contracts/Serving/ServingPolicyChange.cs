@@ -13,7 +13,7 @@ public sealed record ServingPolicyChange
     [Id(1)]
     public required ServingPolicy Policy { get; init; }
 
-    /// <summary>The revision that the current policy must have in order to be replaced, or null to skip the check.</summary>
+    /// <summary>The policy is replaced only if its current revision equals this number. Null skips the check.</summary>
     [Id(2)]
     public long? Expected { get; init; }
 

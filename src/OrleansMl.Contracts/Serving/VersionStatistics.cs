@@ -63,7 +63,7 @@ public sealed record VersionStatistics
     public IReadOnlyList<BatchStatistics> Batches { get; init; } = [];
 
     /// <summary>
-    /// The number of bytes that the version currently counts against the memory budgets of the silos that have it loaded.
+    /// How much of the silos' memory budgets this version currently takes up, in bytes.
     /// </summary>
     [Id(13)]
     public long MemoryBytes { get; init; }

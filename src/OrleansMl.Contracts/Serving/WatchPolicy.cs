@@ -33,8 +33,8 @@ public sealed record WatchPolicy
     public string ReferenceSplit { get; init; } = "train";
 
     /// <summary>
-    /// Maps model inputs and outputs to the columns of the reference dataset where their names differ, as at most 1,000
-    /// <c>"input": "column"</c> entries. Models trained on the cluster need no column mapping.
+    /// Maps model inputs and outputs to differently named columns of the reference dataset. Give up to 1,000 entries of the form
+    /// <c>"input": "column"</c>. Models trained on the cluster need no column mapping.
     /// </summary>
     [Id(3)]
     public IReadOnlyDictionary<string, string> Columns { get; init; } =

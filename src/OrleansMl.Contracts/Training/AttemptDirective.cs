@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The instruction that a training run returns when one of its attempts sends a report.</summary>
+/// <summary>The reply to a training attempt's report, which tells the attempt to continue or stop.</summary>
 [GenerateSerializer]
 [Alias("oml.AttemptDirective")]
 public enum AttemptDirective

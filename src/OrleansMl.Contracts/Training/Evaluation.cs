@@ -38,8 +38,8 @@ public sealed record Evaluation
 
     /// <summary>
     /// Whether the model is significantly better than its baseline, by output name. For regression, the significance test compares squared
-    /// errors. For classification, the significance test normally compares accuracy. The significance test compares ROC AUC if the classes
-    /// are imbalanced or the output has a decision threshold. If the classes are weighted, the significance test compares mean recall. In
+    /// errors. For classification, the significance test normally compares accuracy. If the classes are imbalanced or the output has a
+    /// decision threshold, the test compares ROC AUC instead. If the classes are weighted, the significance test compares mean recall. In
     /// online training, the significance test compares accuracy or absolute errors. <c>BeatsBaseline</c> is empty if no baseline was
     /// evaluated.
     /// </summary>
@@ -48,8 +48,8 @@ public sealed record Evaluation
         new Dictionary<string, bool>();
 
     /// <summary>
-    /// The scores broken down by the dataset version that added the rows, if several versions added rows. After a warm start, the breakdown
-    /// also separates the rows of dataset versions that the earlier model had seen from the new rows.
+    /// Separate scores for older and newer rows, if the dataset grew over several versions. Rows are grouped by the version that added
+    /// them. After a warm start, rows added since the earlier model was trained are also scored separately.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<EvaluationPart> Parts { get; init; } = [];
@@ -63,8 +63,8 @@ public sealed record Evaluation
         new Dictionary<string, double>();
 
     /// <summary>
-    /// The last dataset version that the warm-start model was trained on. Rows that later dataset versions added were new to the warm-start
-    /// model. <c>Since</c> is null if the run had no warm start, or if the warm-start model was trained on another dataset.
+    /// For a run that was warm-started from an earlier model, the last dataset version that this earlier model was trained on. Rows added
+    /// after that version count as new. Null if the run had no warm start, or if the earlier model was trained on another dataset.
     /// </summary>
     [Id(9)]
     public int? Since { get; init; }
@@ -86,7 +86,7 @@ public sealed record Evaluation
     }
 
     /// <summary>
-    /// A phrase that says how the confidence intervals treat correlated rows, such as <c>assume independent rows</c>. The phrase is null if
+    /// A short description of how the confidence intervals account for correlation between rows, such as <c>assume independent rows</c>. Null if
     /// the evaluation has no confidence intervals.
     /// </summary>
     [Id(12)]

@@ -34,8 +34,8 @@ public sealed record OutputSummary
     public string? PositiveClass { get; init; }
 
     /// <summary>
-    /// The constant that a regression baseline predicts, or null for classification. The baseline predicts the mean of the training targets
-    /// or, for quantile regression, the matching quantile of the targets.
+    /// The constant that a regression baseline predicts, or null for classification. The baseline predicts the mean of the training
+    /// targets. In quantile regression, it predicts the requested quantile instead.
     /// </summary>
     [Id(3)]
     public double? BaselineValue { get; init; }

@@ -11,7 +11,7 @@ public sealed record RunCheck
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The model under which the run would register a new version.</summary>
+    /// <summary>The model name under which the run would register a new version.</summary>
     [Id(1)]
     public required string Model { get; init; }
 
@@ -35,7 +35,7 @@ public sealed record RunCheck
     [Id(6)]
     public required long Parameters { get; init; }
 
-    /// <summary>The complete configuration as YAML, including the settings that you omitted and that were inferred from the data.</summary>
+    /// <summary>The complete configuration as YAML. It includes the values that were inferred from the data for settings that you omitted.</summary>
     [Id(7)]
     public required string Configuration { get; init; }
 

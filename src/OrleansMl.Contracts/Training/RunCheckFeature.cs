@@ -18,8 +18,7 @@ public sealed record RunCheckFeature
     public required string Type { get; init; }
 
     /// <summary>
-    /// A summary of the column's values. The summary gives either the range of the values, or the number of distinct values and the most
-    /// frequent values.
+    /// A summary of the column's values. It shows either their range, or a count of distinct values with the most frequent ones.
     /// </summary>
     [Id(3)]
     public required string Values { get; init; }

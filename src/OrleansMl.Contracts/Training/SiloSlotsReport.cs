@@ -10,8 +10,7 @@ public sealed record SiloSlotsReport
     public required string Silo { get; init; }
 
     /// <summary>
-    /// A number that increases each time the silo starts. Leases on compute slots that were granted before the silo's latest start are no
-    /// longer valid.
+    /// A number that increases each time the silo starts. A restart invalidates all earlier leases on the silo's compute slots.
     /// </summary>
     [Id(1)]
     public required long Incarnation { get; init; }

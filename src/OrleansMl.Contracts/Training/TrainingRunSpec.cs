@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// An immutable training request. The YAML in <see cref="Config"/> is the authoritative source of the run's settings. The properties other
-/// than <see cref="Config"/> repeat the settings that the cluster needs to schedule the run.
+/// An immutable training request. The YAML in <see cref="Config"/> is the authoritative source of the run's settings. The other
+/// properties hold copies of the settings that the cluster needs to schedule the run.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.TrainingRunSpec")]
@@ -18,7 +18,7 @@ public sealed record TrainingRunSpec
     [Id(1)]
     public required string Name { get; init; }
 
-    /// <summary>The model under which the run registers its new version.</summary>
+    /// <summary>The model name under which the run registers its new version.</summary>
     [Id(2)]
     public required string Model { get; init; }
 
@@ -41,7 +41,8 @@ public sealed record TrainingRunSpec
     public int MaxAttempts { get; init; } = 3;
 
     /// <summary>
-    /// The conditions that must all be true for <see cref="PromotionAlias"/> to move to the new model version. If the run has no promotion
+    /// The conditions for promotion. If the new model version meets all of them, it receives the alias <see cref="PromotionAlias"/>. If
+    /// the run has no promotion
     /// rules, the alias does not move.
     /// </summary>
     [Id(6)]
@@ -62,14 +63,13 @@ public sealed record TrainingRunSpec
 
     /// <summary>
     /// Whether omitted settings are inferred from the data. If <c>DataDecides</c> is false, the run uses the fixed defaults of release
-    /// 0.1.0. <c>DataDecides</c> is false when a silo of release 0.1.0 submitted the run or might resume it.
+    /// 0.1.0. Those defaults are needed for compatibility if a silo on release 0.1.0 submitted the run or might have to resume it.
     /// </summary>
     [Id(10)]
     public bool DataDecides { get; init; }
 
     /// <summary>
-    /// The caller who submitted the run. Among runs of equal priority, the run whose submitter currently occupies fewer compute slots is
-    /// scheduled first.
+    /// The caller who submitted the run. Among runs of equal priority, the scheduler favors the submitter who is using the fewest compute slots.
     /// </summary>
     [Id(11)]
     public string SubmittedBy { get; init; } = "";
@@ -92,8 +92,8 @@ public sealed record TrainingRunSpec
 
     /// <summary>
     /// The source of each model input: a dataset column or a feature view. If the run uses feature views, <c>Data</c> names the original dataset,
-    /// while <see cref="Dataset"/> names the dataset with the features joined to it. <c>Data</c> is null for runs that release 0.2.0 or
-    /// earlier submitted.
+    /// while <see cref="Dataset"/> names the dataset with the features joined to it. <c>Data</c> is null for runs submitted with release
+    /// 0.2.0 or earlier.
     /// </summary>
     [Id(20)]
     public Models.DataRequirement? Data { get; init; }

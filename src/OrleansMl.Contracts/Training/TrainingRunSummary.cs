@@ -12,7 +12,7 @@ public sealed record TrainingRunSummary
     /// <summary>The run's display name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The model under which the run registers its new version.</summary>
+    /// <summary>The model name under which the run registers its new version.</summary>
     public required string Model { get; init; }
 
     /// <summary>The dataset version that the run trains on.</summary>
@@ -52,8 +52,8 @@ public sealed record TrainingRunSummary
     public bool? Promoted { get; init; }
 
     /// <summary>
-    /// The split on which <see cref="Metrics"/> were measured, or null until the run ends. The summary uses the first available split in
-    /// the order test, validation, train.
+    /// The split on which <see cref="Metrics"/> were measured, or null until the run ends. The test split is preferred, followed by the
+    /// validation split and then the training split.
     /// </summary>
     public string? Split { get; init; }
 

@@ -22,8 +22,7 @@ public sealed record TrainingStart
     public Datasets.DatasetVersionId? Dataset { get; init; }
 
     /// <summary>
-    /// The point in time up to which the model version's training rows reach. The value is null unless the model version's dataset is split
-    /// by time.
+    /// The end of the time period that this model version was trained on. Set only if its dataset is split by time.
     /// </summary>
     [Id(10)]
     public Datasets.SplitBoundary? TrainedUntil { get; init; }
@@ -33,8 +32,10 @@ public sealed record TrainingStart
     public bool IsCrossValidated { get; init; }
 
     /// <summary>
-    /// Whether inputs with an inferred type keep the type that they have in the warm-start model version. <c>KeepsInputTypes</c> is false
-    /// for runs that a silo of release 0.2.0 submitted or might resume.
+    /// Whether the run reuses the earlier model's input types instead of inferring them again from the data.
+    /// Explicitly configured types are not affected.
+    /// For compatibility, this is
+    /// false if a silo on release 0.2.0 submitted the run or might have to resume it.
     /// </summary>
     [Id(12)]
     public bool KeepsInputTypes { get; init; }

@@ -18,7 +18,10 @@ public static class TrainingWarningCodes
     /// <summary>Rows of the same entity, such as a customer, have similar targets and occur in both the training and the held-out data.</summary>
     public const string GroupLeakage = "group_leakage";
 
-    /// <summary>A tuned decision threshold misses its target metric value, makes the model predict only one class, or was tuned on too few rows.</summary>
+    /// <summary>
+    /// The tuned decision threshold is unreliable. It misses the tuning goal, makes the model predict only one class, or is based on too
+    /// few rows.
+    /// </summary>
     public const string DecisionThreshold = "decision_threshold";
 
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>Specifies how the access check determines which project an operation concerns.</summary>
+/// <summary>Tells the access check how to find the project that an operation applies to.</summary>
 public enum AccessTarget
 {
     /// <summary>
@@ -13,7 +13,7 @@ public enum AccessTarget
     /// </summary>
     Resource,
 
-    /// <summary>The operation itself checks the caller's access to each resource that its arguments name.</summary>
+    /// <summary>The operation itself checks the caller's access to each resource given in the arguments.</summary>
     Checked,
 
     /// <summary>The operation returns only the resources that the caller may read.</summary>

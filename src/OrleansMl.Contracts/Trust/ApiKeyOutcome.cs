@@ -22,8 +22,8 @@ public sealed record ApiKeyOutcome
 
     /// <summary>
     /// The silos that did not confirm the change in time. A silo that missed the change applies it when the silo next reloads the API keys.
-    /// If a silo cannot reload the keys for <c>KeyRing:StaleSeconds</c> seconds, the silo rejects all stored API keys, because its copy may
-    /// be outdated.
+    /// If reloading keeps failing for <c>KeyRing:StaleSeconds</c> seconds, the silo's copy of the keys may be outdated. The silo then
+    /// rejects all stored API keys.
     /// </summary>
     [Id(3)]
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];

@@ -2,16 +2,17 @@ namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
 /// Declares the permission that an Orleans client's token needs to call a grain method. An attribute on an interface is the default for all
-/// methods of that interface. Clients cannot call methods without this attribute, including Orleans' own methods. Grains and silos can call
+/// methods of that interface. Methods that lack this attribute are closed to clients, including Orleans' own methods. Grains and silos can call
 /// all methods.
 /// </summary>
-/// <param name="any">The permissions that allow the call, of which the client's token needs at least one. The value <see cref="Permission.None"/> denies access to every client.</param>
+/// <param name="any">The permissions that allow the call. The client's token needs at least one of them. The value
+/// <see cref="Permission.None"/> denies access to every client.</param>
 /// <param name="scope">How access is checked for tokens that are restricted to specific models.</param>
 [AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method)]
 public sealed class ClientAccessAttribute(Permission any, ClientScope scope = ClientScope.All)
     : Attribute
 {
-    /// <summary>The permissions that allow the call, of which the client's token needs at least one.</summary>
+    /// <summary>The permissions that allow the call. The client's token needs at least one of them.</summary>
     public Permission Any { get; } = any;
 
     /// <summary>How access is checked for tokens that are restricted to specific models.</summary>
@@ -27,8 +28,8 @@ public sealed class ClientAccessAttribute(Permission any, ClientScope scope = Cl
     public string Kind { get; init; } = "model";
 
     /// <summary>
-    /// Whether the method is restricted to callers with a role in the project that owns the resource. If true, sharing the resource does
-    /// not let other projects call the method.
+    /// Whether the method is restricted to callers with a role in the project that owns the resource. If true, other projects cannot call
+    /// the method, even if the resource is shared with them.
     /// </summary>
     public bool OwnerOnly { get; init; }
 }

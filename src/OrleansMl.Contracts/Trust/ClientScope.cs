@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>How a grain method checks access for tokens that are restricted to specific models.</summary>
+/// <summary>A token can be restricted to specific models. This value says how a grain method enforces that restriction.</summary>
 public enum ClientScope
 {
     /// <summary>The method may reveal information about any model, so the token must have access to all models.</summary>

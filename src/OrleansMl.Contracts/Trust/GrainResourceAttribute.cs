@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
-/// Declares how to determine which project a client's grain call concerns. If both a method and its interface have this attribute, the
+/// Tells the access check how to find the project that a client's grain call applies to. If both a method and its interface have this attribute, the
 /// method's attribute applies.
 /// </summary>
 [AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method)]
@@ -17,11 +17,11 @@ public sealed class GrainResourceAttribute : Attribute
     /// <summary>Declares that the grain's key is not the name of a resource.</summary>
     public GrainResourceAttribute(AccessTarget target) => Target = target;
 
-    /// <summary>How the access check determines which project the call concerns.</summary>
+    /// <summary>How the access check finds the project that the call applies to.</summary>
     public AccessTarget Target { get; }
 
     /// <summary>
-    /// The kind of resource that the grain's key names. The kind is used only if <see cref="Target"/> is
+    /// The kind of resource identified by the grain's key. The kind is used only if <see cref="Target"/> is
     /// <see cref="AccessTarget.Resource"/>.
     /// </summary>
     public ResourceKind Kind { get; }

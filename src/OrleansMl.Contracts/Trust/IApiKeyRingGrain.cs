@@ -28,8 +28,8 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     Task<ApiKeyOutcome> RotateAsync(ApiKeyChange change, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Revokes an API key, including any previous secret that is still valid after a rotation. The silos that the response lists as
-    /// confirmed reject the key immediately.
+    /// Revokes an API key, including any previous secret that is still valid after a rotation. The response lists the silos that
+    /// confirmed the change. These silos reject the key immediately.
     /// </summary>
     /// <exception cref="NotFoundException">No such key.</exception>
     /// <exception cref="ConflictException">The command id was already used for a different command, so no key was revoked.</exception>
@@ -48,7 +48,7 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     /// consistent snapshot of both.
     /// </summary>
     /// <exception cref="InvalidInputException">The project's name, its quotas or the request to share a resource is invalid.</exception>
-    /// <exception cref="NotFoundException">The project does not exist, or the resource to stop sharing is not shared.</exception>
+    /// <exception cref="NotFoundException">The project does not exist, or the call tries to unshare a resource that is not shared.</exception>
     /// <exception cref="ConflictException">The project already exists, or the change would affect existing API keys or shared resources.</exception>
     [Alias("ChangeProject")]
     Task<ProjectChangeResult> ChangeProjectAsync(

@@ -22,8 +22,8 @@ public enum Permission
     Train = 4,
 
     /// <summary>
-    /// Allows changing which models are served. This permission covers moving aliases, setting policies, importing, loading and unloading
-    /// models, and deleting resources.
+    /// Allows changing which models are served. This permission covers importing, loading and unloading models. It also covers moving
+    /// aliases, setting policies and deleting resources.
     /// </summary>
     Operate = 8,
 

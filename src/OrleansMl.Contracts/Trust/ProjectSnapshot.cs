@@ -1,6 +1,8 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A project, which owns every resource and task whose name begins with the project's name followed by a dot.</summary>
+/// <summary>
+/// A project, which owns resources and tasks by name prefix. For example, the project <c>risk</c> owns the model <c>risk.churn</c>.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ProjectSnapshot")]
 public sealed record ProjectSnapshot

@@ -30,7 +30,7 @@ public sealed record WorkSnapshot
     public int? QueuePosition { get; init; }
 
     /// <summary>
-    /// The number of the task's latest attempt, or 0 before the first attempt. The attempt number is also the fencing token by which writes
+    /// The number of the task's latest attempt, or 0 before the first attempt. The attempt number also serves as a fencing token: writes
     /// from older attempts are rejected.
     /// </summary>
     [Id(5)]
@@ -123,8 +123,8 @@ public sealed record WorkSnapshot
     public string? Subject { get; init; }
 
     /// <summary>
-    /// The reason why the task had a negative result. Examples are data that failed validation, a model that was not promoted, and a
-    /// rejected flow step. A task with a negative result still counts as succeeded. Null if the task did not have a negative result.
+    /// Why the task rejected what it was checking. For example, the data failed validation, a model was not promoted, or a flow step was
+    /// rejected. The task itself still counts as succeeded. Null if nothing was rejected.
     /// </summary>
     [Id(27)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

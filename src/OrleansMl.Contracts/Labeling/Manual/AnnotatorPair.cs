@@ -17,7 +17,7 @@ public sealed record AnnotatorPair
     [Id(2)]
     public required int Rows { get; init; }
 
-    /// <summary>The fraction of rows on which the two annotators chose the same label, among the rows that both of them labeled.</summary>
+    /// <summary>How often the two annotators agree, as a fraction of the rows that both labeled.</summary>
     [Id(3)]
     public required double Agreement { get; init; }
 

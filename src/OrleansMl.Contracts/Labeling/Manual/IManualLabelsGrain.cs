@@ -35,7 +35,7 @@ public interface IManualLabelsGrain : IGrainWithStringKey
 
     /// <summary>
     /// Returns rows that need review because their labels are tied, disputed or probably wrong. A call can request 1 to 200 rows. Each call
-    /// checks one batch of about 20,000 labeled rows, and <paramref name="part"/> is the number of that batch, starting at 1.
+    /// checks one batch of about 20,000 labeled rows. Select the batch with <paramref name="part"/>, which starts at 1.
     /// </summary>
     [Alias("Review")]
     [ResponseTimeout("00:05:00")]

@@ -11,10 +11,10 @@ public enum LabelOrder
     /// </summary>
     Active = 0,
 
-    /// <summary>Offers first the rows about which a classifier is least certain. The classifier is trained on the labels collected so far.</summary>
+    /// <summary>Starts with the rows that a classifier is least certain about. The classifier is trained on the labels collected so far.</summary>
     Uncertainty = 1,
 
-    /// <summary>Offers first the rows on which the labeling functions disagree most.</summary>
+    /// <summary>Starts with the rows on which the labeling functions disagree most.</summary>
     Disagreement = 2,
 
     /// <summary>Groups similar rows into clusters, and offers a typical row from each cluster that has no labeled row yet.</summary>

@@ -26,7 +26,7 @@ public sealed record LabelProgress
     public required int Test { get; init; }
 
     /// <summary>
-    /// The number of rows for which the annotators' most frequent labels are tied. A tied row has no manual label until someone breaks the
+    /// The number of rows on which the annotators' majority vote is tied. A tied row has no manual label until someone breaks the
     /// tie.
     /// </summary>
     [Id(5)]

@@ -12,7 +12,7 @@ public sealed record LabelQueue
     [Id(0)]
     public required IReadOnlyList<string> Classes { get; init; }
 
-    /// <summary>The names of the columns in each row's values, in the same order as in the dataset.</summary>
+    /// <summary>The columns that are returned for each row, in the same order as in the dataset.</summary>
     [Id(1)]
     public required IReadOnlyList<string> Columns { get; init; }
 
@@ -20,7 +20,7 @@ public sealed record LabelQueue
     [Id(2)]
     public required IReadOnlyList<QueuedRow> Rows { get; init; }
 
-    /// <summary>Notes on how the rows were selected, for example that a limit applied or that a different order had to be used.</summary>
+    /// <summary>Notes on how the rows were selected, for example that a limit was reached or that the requested order could not be used.</summary>
     [Id(3)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -13,7 +13,7 @@ public sealed record LabelReceipt
     [Id(1)]
     public required int Stored { get; init; }
 
-    /// <summary>If the labels were imported from a file, notes that say which lines were not stored and why.</summary>
+    /// <summary>Notes on an import from a file. They say which lines were not stored, and why.</summary>
     [Id(2)]
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -18,8 +18,8 @@ public sealed record QueuedRow
     public required string Reason { get; init; }
 
     /// <summary>
-    /// The row's values as strings, keyed by column name. A missing value is null. Strings longer than 10,000 characters and vectors longer
-    /// than 8 elements are truncated and end with an ellipsis.
+    /// The row's values as strings, keyed by column name. A missing value is null. Strings are truncated after 10,000 characters, and
+    /// vectors after 8 elements. A truncated value ends with an ellipsis.
     /// </summary>
     [Id(3)]
     public required IReadOnlyDictionary<string, string?> Values { get; init; }

@@ -7,16 +7,16 @@ public sealed record AckRequest
     public required int Partition { get; init; }
 
     /// <summary>
-    /// The fencing token that the fetch returned for the partition, which shows that the consumer still owns the partition.
+    /// The fencing token that the fetch returned for the partition. The token proves that the consumer still owns the partition.
     /// </summary>
     public required long Fence { get; init; }
 
     /// <summary>
-    /// The position of the next event to consume, which acknowledges all earlier events in the partition. Null leaves the consumer
+    /// The position of the next event to consume. All earlier events in the partition are acknowledged. Null leaves the consumer
     /// group's position unchanged.
     /// </summary>
     public long? Next { get; init; }
 
-    /// <summary>The partition positions of the dead letters that the consumer has now retried successfully.</summary>
+    /// <summary>The dead letters that the consumer has retried successfully, identified by their positions in the partition.</summary>
     public IReadOnlyList<long> Retried { get; init; } = [];
 }

@@ -28,8 +28,8 @@ public sealed record ConsumerGroupSnapshot
     public required long Revision { get; init; }
 
     /// <summary>
-    /// A counter that is included in the ID of each prediction that a subscription publishes. Each request to score past events again
-    /// increments the counter, so recomputed predictions get new IDs.
+    /// A counter that is included in the ID of each prediction that a subscription publishes. The counter increases whenever you ask to
+    /// rescore past events, so the recomputed predictions get new IDs.
     /// </summary>
     public required long Epoch { get; init; }
 

@@ -7,7 +7,7 @@ public sealed record ConsumerGroupSpec
 {
     /// <summary>
     /// Where a new group starts reading the topic: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or one position per partition.
-    /// The setting does not move a group that already exists. Default <c>earliest</c>.
+    /// An existing group keeps its current position. Default <c>earliest</c>.
     /// </summary>
     public string Start { get; init; } = "earliest";
 

@@ -13,8 +13,7 @@ public enum GroupKind
     Bridge,
 
     /// <summary>
-    /// The cluster imports an external broker's messages into a topic. A source group tracks a position in the broker's stream
-    /// instead of in a topic.
+    /// The cluster imports an external broker's messages into a topic. The group's position records how far it has read in the broker's stream.
     /// </summary>
     Source,
 

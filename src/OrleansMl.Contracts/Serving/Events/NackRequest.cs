@@ -7,7 +7,7 @@ public sealed record NackRequest
     public required int Partition { get; init; }
 
     /// <summary>
-    /// The fencing token that the fetch returned for the partition, which shows that the consumer still owns the partition.
+    /// The fencing token that the fetch returned for the partition. The token proves that the consumer still owns the partition.
     /// </summary>
     public required long Fence { get; init; }
 

@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>
 /// The settings of a subscription, which scores each event of a topic with a model and publishes the predictions to another topic.
-/// Each input event affects the output topic exactly once.
+/// Each prediction is published exactly once.
 /// </summary>
 public sealed record SubscriptionSpec
 {
@@ -12,9 +12,9 @@ public sealed record SubscriptionSpec
     public required string Model { get; init; }
 
     /// <summary>
-    /// The model version that scores the events: a version number, an alias or <c>latest</c>. If the version is empty, the model's
-    /// traffic policy chooses the version, as it does for online requests. If the version is empty and the model has no traffic
-    /// policy, the <c>champion</c> version is used, or the latest version if there is no champion.
+    /// The model version that scores the events: a version number, an alias or <c>latest</c>. Leave it empty to let the model's traffic
+    /// policy choose, as for online requests. Without a traffic policy, the default is the <c>champion</c>. A model without a champion
+    /// uses its latest version.
     /// </summary>
     public string Version { get; init; } = "";
 
@@ -32,7 +32,7 @@ public sealed record SubscriptionSpec
 
     /// <summary>
     /// Where a new subscription starts reading the topic: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or one position per
-    /// partition. The setting does not move a subscription that already exists. Default <c>earliest</c>.
+    /// partition. An existing subscription keeps its current position. Default <c>earliest</c>.
     /// </summary>
     public string Start { get; init; } = "earliest";
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
-/// <summary>The value that replaces a feature when an explanation masks the feature to measure its contribution.</summary>
+/// <summary>The replacement value for masked features. An explanation measures a feature's contribution by masking it.</summary>
 [GenerateSerializer]
 [Alias("oml.ExplanationBaseline")]
 public enum ExplanationBaseline

@@ -2,9 +2,10 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 
 /// <summary>
 /// A request to explain the prediction for each input row, sent as <c>parameters.explain</c>. The response gains an output
-/// <c>explanation_INPUT</c> (FP32) that holds the contribution of each feature, tensor element or image patch. The outputs
-/// <c>explanation_value</c> and <c>explanation_base</c> hold the value of the explained output for the row and for the baseline,
-/// respectively. The output <c>explanation_target</c> (INT64) holds the index of the explained output element. For a classifier, the
+/// <c>explanation_INPUT</c> (FP32) that holds the contribution of each feature, tensor element or image patch.
+/// <c>explanation_value</c> holds the model's prediction for the row, and <c>explanation_base</c> holds its prediction for the
+/// baseline input. <c>explanation_target</c> (INT64) says which element of the prediction was explained, such as a class index. For a
+/// classifier, the
 /// output <c>explained_class</c> (BYTES) holds the label of the explained class.
 /// </summary>
 [GenerateSerializer, Immutable]
@@ -24,7 +25,7 @@ public sealed record ExplanationRequest
     [Id(1)]
     public int Samples { get; init; } = 16;
 
-    /// <summary>The value that replaces a feature when the explanation masks the feature to measure its contribution.</summary>
+    /// <summary>The replacement value for masked features. The explanation measures a feature's contribution by masking it.</summary>
     /// <value>The default is <c>mean</c>.</value>
     [Id(2)]
     public ExplanationBaseline Baseline { get; init; }

@@ -10,8 +10,8 @@ public sealed record ShapOptions
     public string? Output { get; init; }
 
     /// <summary>
-    /// The class to explain. Null selects the second class if the model has two classes, and otherwise each row's most probable
-    /// class.
+    /// The class to explain. For a binary classifier, null selects the second class. For other classifiers, null selects each row's most
+    /// probable class.
     /// </summary>
     public string? Class { get; init; }
 

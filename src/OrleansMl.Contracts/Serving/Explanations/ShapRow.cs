@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 public sealed record ShapRow
 {
     /// <summary>
-    /// The label of the explained class, or the index of the explained element if the output has no class labels. The class is null
+    /// The label of the explained class. For an output vector without class labels, this is an index into the vector. Null
     /// if the output is a single number.
     /// </summary>
     public string? Class { get; init; }

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A request to score a dataset with a model, in which the model and dataset are not yet resolved to specific versions.</summary>
+/// <summary>A request to score a dataset with a model. The exact versions of both are determined when the job is submitted.</summary>
 public sealed record BatchScoringRequest
 {
     /// <summary>The model's name.</summary>

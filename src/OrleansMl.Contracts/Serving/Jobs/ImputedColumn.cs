@@ -1,7 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
 /// <summary>
-/// A column whose missing values were imputed for scoring, because the column had no missing values in the training data.
+/// A column whose missing values were imputed for scoring. The column was complete in the training data, so the model cannot handle
+/// missing values in it.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ImputedColumn")]

@@ -25,8 +25,8 @@ public sealed record InferenceJobSnapshot
     public long Revision { get; init; }
 
     /// <summary>
-    /// The number of the job's latest attempt, or 0 if no attempt has started. The attempt number also serves as a fencing token
-    /// against earlier attempts.
+    /// The number of the job's latest attempt, or 0 if no attempt has started. The attempt number also serves as a fencing token: results
+    /// from earlier attempts are rejected.
     /// </summary>
     [Id(4)]
     public int Attempt { get; init; }
@@ -82,8 +82,7 @@ public sealed record InferenceJobSnapshot
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>
-    /// Notes on the job's data, such as rows that got no prediction and categories not seen in training, or null if there are no
-    /// notes.
+    /// Notes on the job's data, such as rows that got no prediction and categories not seen in training. Null if there are no notes.
     /// </summary>
     [Id(17)]
     public JobNotes? Notes { get; init; }

@@ -61,7 +61,7 @@ public sealed record InferenceJobSpec
     public string SubmittedBy { get; init; } = "";
 
     /// <summary>
-    /// The lineage IDs of the feature views and dataset versions from which the job reads features. The list is null if the model
+    /// The feature views and dataset versions that supply the job's features, identified as in the lineage graph. The list is null if the model
     /// uses no feature view.
     /// </summary>
     [Id(11)]

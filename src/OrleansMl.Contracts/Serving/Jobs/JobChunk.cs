@@ -23,13 +23,13 @@ public sealed record JobChunk
     [Id(3)]
     public long Bytes { get; init; }
 
-    /// <summary>The number of rows that the model could not score, which <see cref="Rows"/> does not include.</summary>
+    /// <summary>The number of rows that the model could not score. They are not counted in <see cref="Rows"/>.</summary>
     [Id(4)]
     public long Unanswered { get; init; }
 
     /// <summary>
-    /// Notes on the chunk's rows, such as categories not seen in training. Once a chunk is stored, its notes are null, because the
-    /// job merges the notes of all chunks into one set.
+    /// Notes on the chunk's rows, such as categories not seen in training. When the chunk is stored, these notes move to the job, and
+    /// this property becomes null.
     /// </summary>
     [Id(5)]
     public JobNotes? Notes { get; init; }

@@ -8,8 +8,7 @@ namespace OrleansMl.Contracts.Serving.Jobs;
 public sealed record JobNotes
 {
     /// <summary>
-    /// The maximum number of unscored rows, and of unseen categories, that the notes list individually. The total counts in the notes
-    /// also include the rows and categories that are not listed.
+    /// The maximum length of the lists of unscored rows and unseen categories. Items beyond this limit are counted but not listed.
     /// </summary>
     public const int MaxNamed = 20;
 
@@ -42,15 +41,14 @@ public sealed record JobNotes
     }
 
     /// <summary>
-    /// A description of how the dataset's columns were matched to an imported model's inputs, or null if they were matched by exact
+    /// A description of how the dataset's columns were matched to an imported model's inputs. Null if the columns were matched by exact
     /// name.
     /// </summary>
     [Id(20)]
     public string? ColumnMatch { get; init; }
 
     /// <summary>
-    /// A warning for each input column whose unit of measurement differs from its unit in the training data, or null if no unit
-    /// differs.
+    /// A warning for each input column whose unit of measurement differs from its unit in the training data. Null if all units match.
     /// </summary>
     [Id(30)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>The result of a scoring job's attempt that scored all chunks of rows.</summary>
+/// <summary>The result that a scoring job reports once it has scored all rows.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JobResult")]
 public sealed record JobResult

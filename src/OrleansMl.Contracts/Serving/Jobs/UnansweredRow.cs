@@ -10,7 +10,7 @@ public sealed record UnansweredRow
     public required long Row { get; init; }
 
     /// <summary>
-    /// The number of the line on which the row starts in its source text file, counted from 1, or null if the line is unknown.
+    /// The line of the source file on which the row starts, counted from 1. Null if the line is unknown.
     /// </summary>
     [Id(1)]
     public long? Line { get; init; }
@@ -19,7 +19,7 @@ public sealed record UnansweredRow
     [Id(2)]
     public string Column { get; init; } = "";
 
-    /// <summary>The reason why the row could not be scored, without a final period, such as <c>'weight' has no value</c>.</summary>
+    /// <summary>The reason why the row could not be scored, such as <c>'weight' has no value</c>. The text has no final period.</summary>
     [Id(3)]
     public required string Reason { get; init; }
 

@@ -14,8 +14,8 @@ public sealed record LimitLease
     public double Share { get; init; }
 
     /// <summary>
-    /// The number of seconds for which no silo has used the rate limit, set only in the first lease after an idle period. The silo
-    /// fills its token buckets with the tokens that would have accumulated while the limit was unused.
+    /// How long the rate limit went unused across the cluster, in seconds. Set only in the first lease after an idle period. The silo
+    /// refills its token buckets by the amount that would have accumulated in that time.
     /// </summary>
     [Id(2)]
     public double IdleSeconds { get; init; }

@@ -4,8 +4,8 @@ namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>
 /// The cluster-wide rate limits and quotas of an API key, or of a model across all its callers. A limit that is omitted is not
-/// enforced. A policy that sets no limits only counts usage. For row limits, a request counts as the length of its batch dimension,
-/// or as one row if the model has no batch dimension. For byte limits, a request counts as the size of its body.
+/// enforced. Usage is counted even if the policy sets no limits. Row limits count the rows in each request, so a batch of 32 counts
+/// as 32. If the model has no batch dimension, each request counts as one row. Byte limits count the size of the request body.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitPolicy")]

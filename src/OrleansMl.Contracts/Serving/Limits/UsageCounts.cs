@@ -22,12 +22,15 @@ public sealed record UsageCounts
     public long Refused { get; init; }
 
     /// <summary>
-    /// The amount of request quota that was lost because silos failed while they had it reserved. Lost quota counts as used.
+    /// The amount of request quota lost in silo failures. Silos reserve quota in advance, and a failed silo cannot return its
+    /// reservation. Lost quota counts as used.
     /// </summary>
     [Id(4)]
     public long LostRequests { get; init; }
 
-    /// <summary>The amount of row quota that was lost because silos failed while they had it reserved.</summary>
+    /// <summary>
+    /// The amount of row quota lost in silo failures. Silos reserve quota in advance, and a failed silo cannot return its reservation.
+    /// </summary>
     [Id(5)]
     public long LostRows { get; init; }
 }

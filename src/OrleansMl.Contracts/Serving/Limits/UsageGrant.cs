@@ -26,14 +26,14 @@ public sealed record UsageGrant
     public string Exhausted { get; init; } = "";
 
     /// <summary>
-    /// The number of requests in the daily quota that are neither used nor reserved by a silo, or null if there is no daily request
+    /// The number of requests left in the daily quota, excluding those that silos have reserved. Null if there is no daily request
     /// quota.
     /// </summary>
     [Id(5)]
     public long? DayRequestsLeft { get; init; }
 
     /// <summary>
-    /// The number of requests in the monthly quota that are neither used nor reserved by a silo, or null if there is no monthly
+    /// The number of requests left in the monthly quota, excluding those that silos have reserved. Null if there is no monthly
     /// request quota.
     /// </summary>
     [Id(6)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Limits;
 
-/// <summary>The quota that one silo has reserved from an API key's quotas, with details of the silo's last usage report.</summary>
+/// <summary>The part of an API key's quota that one silo has reserved, with details of the silo's last usage report.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UsageHolding")]
 public sealed record UsageHolding
@@ -36,7 +36,9 @@ public sealed record UsageHolding
     [Id(6)]
     public required DateTimeOffset SeenAt { get; init; }
 
-    /// <summary>Each silo enforces a part of a caller's rate limit. This value is true if the silo's last usage report gave that part back.</summary>
+    /// <summary>
+    /// A caller's rate limit is divided among the silos. This value is true if the silo gave up its share when it last reported usage.
+    /// </summary>
     [Id(7)]
     public bool IsReleased { get; init; }
 }

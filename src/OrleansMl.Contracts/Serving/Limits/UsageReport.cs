@@ -21,11 +21,11 @@ public sealed record UsageReport
     [Id(3)]
     public required UsageCounts Used { get; init; }
 
-    /// <summary>The number of requests that the silo had reserved from the quota and now returns unused.</summary>
+    /// <summary>The unused request quota that the silo is giving back.</summary>
     [Id(4)]
     public long ReturnedRequests { get; init; }
 
-    /// <summary>The number of rows that the silo had reserved from the quota and now returns unused.</summary>
+    /// <summary>The unused row quota that the silo is giving back.</summary>
     [Id(5)]
     public long ReturnedRows { get; init; }
 

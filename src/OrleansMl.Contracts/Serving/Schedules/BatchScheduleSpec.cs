@@ -26,8 +26,7 @@ public sealed record BatchScheduleSpec
     public required BatchAsk Batch { get; init; }
 
     /// <summary>
-    /// What happens when the schedule fires while its previous job has not ended. By default, the schedule starts no new job while
-    /// its previous job has not ended.
+    /// What happens when the schedule fires before its previous job has ended. By default, the new job is skipped.
     /// </summary>
     [Id(3)]
     public OverlapPolicy Overlap { get; init; }
@@ -40,7 +39,7 @@ public sealed record BatchScheduleSpec
     public MisfirePolicy Misfire { get; init; }
 
     /// <summary>
-    /// How late a scheduled job may start before its scheduled time counts as missed, 1 minute to 30 days. Default 5 minutes.
+    /// The grace period for starting a job late, 1 minute to 30 days. After this period, the job counts as missed. Default 5 minutes.
     /// </summary>
     [Id(5)]
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
@@ -62,8 +61,7 @@ public sealed record BatchScheduleSpec
     public DateTimeOffset? Until { get; init; }
 
     /// <summary>
-    /// Whether the schedule is paused. A paused schedule starts no jobs, and scheduled times that pass during the pause do not count
-    /// as missed.
+    /// Whether the schedule is paused. A paused schedule starts no jobs. The jobs that it skips do not count as missed.
     /// </summary>
     [Id(9)]
     public bool Paused { get; init; }

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Serving.Schedules;
 
 /// <summary>
-/// Manages a schedule that submits one scoring job at each time that matches its cron expression. The grain's key is the schedule's
+/// Manages a schedule that submits scoring jobs at the times given by a cron expression. The grain's key is the schedule's
 /// name.
 /// </summary>
 [Alias("oml.IBatchScheduleGrain")]
@@ -53,7 +53,7 @@ public interface IBatchScheduleGrain : IGrainWithStringKey
     /// </param>
     /// <param name="cancellationToken">Cancels waiting for the call's result.</param>
     /// <exception cref="NotFoundException">No such schedule.</exception>
-    /// <exception cref="UnavailableException">The schedule fired earlier and has not yet submitted that job.</exception>
+    /// <exception cref="UnavailableException">The schedule is still submitting its previous job.</exception>
     [Alias("Run")]
     Task<ScheduleFiring> RunAsync(string commandId, CancellationToken cancellationToken);
 

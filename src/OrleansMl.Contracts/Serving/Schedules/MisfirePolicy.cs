@@ -10,9 +10,8 @@ public enum MisfirePolicy
     Skip = 1,
 
     /// <summary>
-    /// The schedule submits a job, in order, for every scheduled time that is overdue by at most
-    /// <see cref="BatchScheduleSpec.MisfireAfter"/>. If every missed time is overdue by more than
-    /// <see cref="BatchScheduleSpec.MisfireAfter"/>, the schedule submits a job only for the most recent time.
+    /// The schedule catches up in order, submitting every job that is at most <see cref="BatchScheduleSpec.MisfireAfter"/> late. If all
+    /// missed jobs are older than that, only the most recent one is submitted.
     /// </summary>
     FireAll = 2,
 }

@@ -32,8 +32,8 @@ public sealed record ScheduleFiring
     public string? Job { get; init; }
 
     /// <summary>
-    /// The number of scheduled times that this history entry covers. The count is 1 unless the entry covers a series of missed times,
-    /// which are counted up to 10,000.
+    /// The number of scheduled times that this history entry covers. The count is normally 1, but consecutive missed times share one
+    /// entry. Counting stops at 10,000.
     /// </summary>
     [Id(4)]
     public int Count { get; init; } = 1;
@@ -67,7 +67,7 @@ public sealed record ScheduleFiring
     [Id(9)]
     public string? Cancels { get; init; }
 
-    /// <summary>The trigger that started the run, such as <c>data/parcels@3</c>, if the trigger was not a scheduled time.</summary>
+    /// <summary>The trigger that started the run, such as <c>data/parcels@3</c>. Not set for runs that started on schedule.</summary>
     [Id(10)]
     public string? Cause { get; init; }
 

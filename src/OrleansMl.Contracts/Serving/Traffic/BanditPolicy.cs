@@ -20,7 +20,7 @@ public sealed record BanditPolicy
     /// The minimum fraction of requests that each version receives, regardless of its outcomes. The minimum share lets a version
     /// regain traffic if its early outcomes were unlucky or it has since improved.
     /// </summary>
-    /// <value>The default is 0.01; from 0 to 1 divided by the number of versions.</value>
+    /// <value>The default is 0.01; from 0 to 1/n, where n is the number of versions.</value>
     [Id(1)]
     public double MinShare { get; init; } = 0.01;
 

@@ -10,7 +10,7 @@ public enum CanaryAction
     /// </summary>
     Advance = 0,
 
-    /// <summary>Promote the new version now by moving the alias, such as <c>champion</c>, to it.</summary>
+    /// <summary>Promote the new version now, so that it takes over the old version's alias, such as <c>champion</c>.</summary>
     Promote = 1,
 
     /// <summary>Route all requests back to the old version now.</summary>

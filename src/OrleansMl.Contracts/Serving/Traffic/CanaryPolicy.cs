@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// The settings of a canary rollout, in which a new version gradually replaces the version that an alias points to. Each step of the
+/// The settings of a canary rollout, in which a new version gradually takes over the traffic of an alias such as <c>champion</c>. Each step of the
 /// rollout lasts at least <see cref="HoldSeconds"/> and needs at least <see cref="MinRequests"/> requests. After the last step of the
 /// rollout, the alias moves to the new version. As soon as the new version breaches a threshold on errors, latency or quality, all
 /// traffic returns to the old version.
@@ -13,7 +13,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 public sealed record CanaryPolicy
 {
     /// <summary>
-    /// The new version: a number, an alias or <c>latest</c>. The new version is resolved to a version number once, when the canary
+    /// The new version: a number, an alias or <c>latest</c>. An alias or <c>latest</c> is resolved only once, when the canary
     /// starts.
     /// </summary>
     [Id(0)]
@@ -59,15 +59,14 @@ public sealed record CanaryPolicy
     [Range(0.5, 0.999)]
     public double LatencyPercentile { get; init; } = 0.95;
 
-    /// <summary>The maximum ratio of the new version's latency percentile to the old version's, or null for no limit.</summary>
+    /// <summary>How many times slower the new version may be than the old one, at the configured latency percentile. Null means no limit.</summary>
     /// <value>The default is 1.5; above 0.</value>
     [Id(8)]
     [Range(0, 1e6, Above = true)]
     public double? MaxLatencyRatio { get; init; } = 1.5;
 
     /// <summary>
-    /// The maximum amount by which the new version's mean outcome may fall below the old version's, in the outcome's unit, or null
-    /// for no limit.
+    /// How far the mean outcome (reward) may drop from the old version to the new one, as an absolute difference. Null means no limit.
     /// </summary>
     /// <value>The default is null; from 0.</value>
     [Id(9)]
@@ -75,7 +74,7 @@ public sealed record CanaryPolicy
     public double? MaxQualityDrop { get; init; }
 
     /// <summary>
-    /// The number of reported outcomes that the old and new versions each need before their mean outcomes are compared. If
+    /// How many outcomes must be reported for each version before the canary compares their quality. If
     /// <see cref="MaxQualityDrop"/> is set, each canary step waits until both versions have enough outcomes, but no longer than
     /// <see cref="MaxWaitSeconds"/>.
     /// </summary>
@@ -95,7 +94,7 @@ public sealed record CanaryPolicy
 
     /// <summary>
     /// The maximum number of seconds that a canary step waits for enough requests and outcomes. When the wait times out, the step is
-    /// evaluated on the data received so far, even if no data has arrived. If the maximum is null, a step waits indefinitely.
+    /// evaluated on the data received so far. This happens even if there is no data at all. If the maximum is null, a step waits indefinitely.
     /// </summary>
     /// <value>The default is null; from 0 to 2,592,000.</value>
     [Id(12)]

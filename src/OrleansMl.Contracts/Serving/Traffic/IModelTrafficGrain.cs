@@ -25,8 +25,8 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     Task<TrafficRouting?> GetRoutingAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Adds a silo's request counters to the totals and stores them durably before returning. A report is counted only once per
-    /// reporting process and sequence number. Counters that belong to a finished traffic experiment or canary step are ignored.
+    /// Adds a silo's request counters to the totals and stores them durably before returning. If a silo process sends the same sequence
+    /// number twice, the second report is ignored. Counters that belong to a finished traffic experiment or canary step are ignored.
     /// </summary>
     [Alias("Report")]
     Task ReportAsync(TrafficReport report, CancellationToken cancellationToken);
@@ -42,12 +42,12 @@ public interface IModelTrafficGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Compares two model versions in the current traffic experiment with significance tests.</summary>
+    /// <summary>Tests whether two model versions differ significantly in the current traffic experiment.</summary>
     /// <param name="baseline">
-    /// The baseline version. Null selects the canary's old version, or the lowest version number if there is no canary.
+    /// The baseline version. In a canary rollout, null selects the version being replaced. Otherwise, null selects the lowest version number.
     /// </param>
     /// <param name="candidate">
-    /// The candidate version. Null selects the canary's new version, or the highest version number if there is no canary.
+    /// The candidate version. In a canary rollout, null selects the version being rolled out. Otherwise, null selects the highest version number.
     /// </param>
     /// <param name="confidence">The confidence level, 0.5 to 0.9999.</param>
     /// <param name="cancellationToken">Cancels waiting for the call's result.</param>

@@ -42,7 +42,7 @@ public sealed record OutcomeReport
     public double? Actual { get; init; }
 
     /// <summary>
-    /// The zero-based index of the row in the prediction request to which <see cref="Label"/> or <see cref="Actual"/> refers.
+    /// Which row of the prediction request the ground truth (<see cref="Label"/> or <see cref="Actual"/>) belongs to, counted from 0.
     /// </summary>
     [Id(6)]
     public int Row { get; init; }

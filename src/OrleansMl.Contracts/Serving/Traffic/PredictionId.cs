@@ -7,8 +7,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 /// <summary>
 /// Identifies a prediction made under a traffic policy, so that its outcome can be reported later. A prediction ID has the format
 /// <c>version-experiment-milliseconds-number</c>, with the last two parts in hexadecimal, for example
-/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. A prediction ID contains all of its information, so the server stores no record of the ID
-/// itself.
+/// <c>7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7</c>. A prediction ID is self-contained, so the server does not need to store it.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PredictionId")]

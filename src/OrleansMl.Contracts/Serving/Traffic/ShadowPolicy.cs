@@ -3,7 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// Mirrors a fraction of the traffic policy's requests to a shadow version, after the caller has received the response. The caller
+/// Mirrors a fraction of the requests that the traffic policy routes. Each copy goes to a shadow version after the caller has
+/// received the response. The caller
 /// never waits for the shadow version or sees its results. If the shadow queue is full, the mirrored copy of a request is discarded
 /// and counted as dropped.
 /// </summary>

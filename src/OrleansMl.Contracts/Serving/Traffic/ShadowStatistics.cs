@@ -26,7 +26,9 @@ public sealed record ShadowStatistics
     /// </summary>
     public long Mismatched { get; init; }
 
-    /// <summary>The number of compared classification rows, meaning rows whose output has a label or at least two class scores.</summary>
+    /// <summary>
+    /// The number of rows whose predicted classes were compared. A row counts if its output has a label or at least two class scores.
+    /// </summary>
     public long Rows { get; init; }
 
     /// <summary>The number of classification rows for which the live version and the shadow version predict the same class.</summary>

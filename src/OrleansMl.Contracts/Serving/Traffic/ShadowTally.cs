@@ -35,7 +35,9 @@ public sealed record ShadowTally
     [Id(5)]
     public long Mismatched { get; init; }
 
-    /// <summary>The number of compared classification rows, meaning rows whose output has a label or at least two class scores.</summary>
+    /// <summary>
+    /// The number of rows whose predicted classes were compared. A row counts if its output has a label or at least two class scores.
+    /// </summary>
     [Id(6)]
     public long Rows { get; init; }
 

@@ -18,7 +18,7 @@ public sealed record TrafficPolicy
     public IReadOnlyList<TrafficShare> Split { get; init; } = [];
 
     /// <summary>
-    /// The aliases whose requests this policy routes, in addition to the requests that specify no version. A request for a version
+    /// The aliases that this policy also applies to. A request for one of them is routed as if it specified no version. A request for a version
     /// number, for <c>latest</c> or for an unlisted alias always bypasses the traffic policy.
     /// </summary>
     /// <value>The default is none; at most 64.</value>
@@ -45,7 +45,7 @@ public sealed record TrafficPolicy
     public OutcomeKind Outcome { get; init; }
 
     /// <summary>
-    /// The number of seconds after a prediction during which its outcome is accepted; later outcomes are rejected. Outcome IDs are
+    /// How long callers have to report the outcome of a prediction, in seconds. Later outcomes are rejected. Outcome IDs are
     /// retained for the length of the feedback window, so that duplicates can be detected.
     /// </summary>
     /// <value>The default is 604,800, a week; from 1 to 31,536,000.</value>

@@ -17,8 +17,8 @@ public sealed record TrafficReport
     public required long Sequence { get; init; }
 
     /// <summary>
-    /// The traffic experiment that the counters belong to. A traffic experiment is numbered after the revision of the serving policy
-    /// that started the experiment.
+    /// The traffic experiment that the counters belong to. Experiment numbers match the revisions of the serving policy: if revision 5
+    /// starts an experiment, it is experiment 5.
     /// </summary>
     [Id(2)]
     public required long Experiment { get; init; }

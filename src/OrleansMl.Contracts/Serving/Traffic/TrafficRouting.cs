@@ -6,7 +6,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 public sealed record TrafficRouting
 {
     /// <summary>
-    /// The traffic experiment. A traffic experiment is numbered after the revision of the serving policy that started the experiment.
+    /// The traffic experiment. Experiment numbers match the revisions of the serving policy: if revision 5 starts an experiment, it is experiment 5.
     /// </summary>
     [Id(0)]
     public required long Experiment { get; init; }

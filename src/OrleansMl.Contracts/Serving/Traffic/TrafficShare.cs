@@ -12,7 +12,7 @@ public sealed record TrafficShare
     public required string Version { get; init; }
 
     /// <summary>The relative weight. The version's fraction of requests is its weight divided by the sum of all weights.</summary>
-    /// <value>0 to 1,000,000; at least one share of a split is above 0.</value>
+    /// <value>0 to 1,000,000; at least one version must have a weight above 0.</value>
     [Id(1)]
     [Range(0, 1_000_000)]
     public required double Weight { get; init; }

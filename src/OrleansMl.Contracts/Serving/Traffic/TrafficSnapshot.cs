@@ -13,8 +13,8 @@ public sealed record TrafficSnapshot
     public required string Model { get; init; }
 
     /// <summary>
-    /// The number of the current traffic experiment, or 0 if the model has never had an experiment. A traffic experiment is numbered
-    /// after the revision of the serving policy that started the experiment.
+    /// The number of the current traffic experiment, or 0 if the model has never had an experiment. Experiment numbers match the
+    /// revisions of the serving policy: if revision 5 starts an experiment, it is experiment 5.
     /// </summary>
     [Id(1)]
     public required long Experiment { get; init; }
@@ -42,14 +42,13 @@ public sealed record TrafficSnapshot
     public CanaryStatus? Canary { get; init; }
 
     /// <summary>
-    /// The last 200 traffic decisions, such as canary promotions and rollbacks, across all of the model's experiments and newest
-    /// first.
+    /// The last 200 traffic decisions, such as canary promotions and rollbacks, newest first. The list covers all of the model's experiments.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<TrafficDecision> Decisions { get; init; } = [];
 
     /// <summary>
-    /// The number of requests that the canary's new version has served in the current step, or null if there is no canary.
+    /// The number of requests that the canary version has served in the current step of its rollout. Null if there is no canary.
     /// </summary>
     [Id(8)]
     public long? CanaryStepRequests { get; init; }

@@ -16,8 +16,8 @@ public sealed record AlertRule
     public required WatchMeasure Measure { get; init; }
 
     /// <summary>
-    /// The model input or output to measure. If the feature is null, the rule measures every input and output that has the metric,
-    /// and raises a separate alert for each. Omit the feature for a metric that describes the whole model, such as accuracy.
+    /// The model input or output to measure. If the feature is null, the rule measures every input and output to which the metric
+    /// applies, and raises a separate alert for each. Omit the feature for a metric that describes the whole model, such as accuracy.
     /// </summary>
     [Id(2)]
     public string? Feature { get; init; }
@@ -31,7 +31,7 @@ public sealed record AlertRule
     public double? Below { get; init; }
 
     /// <summary>
-    /// The number of most recent completed time windows that are combined into one measurement, from 1 to the monitoring policy's
+    /// How many time windows each measurement covers, counting back from the last completed window. The range is from 1 to the monitoring policy's
     /// <c>keptWindows</c>.
     /// </summary>
     /// <value>The default is 1.</value>
@@ -54,8 +54,9 @@ public sealed record AlertRule
     public long MinimumSamples { get; init; } = 200;
 
     /// <summary>
-    /// The alias or number of a baseline version to compare with, for quality metrics only. With a baseline, the threshold applies to
-    /// each version's metric minus the baseline's metric over the same time windows. Without a baseline, the threshold applies to the
+    /// The alias or number of a baseline version to compare with, for quality metrics only. With a baseline, the threshold applies to a
+    /// difference: the monitored version's score minus the baseline's. Both scores cover the same time windows. Without a baseline, the
+    /// threshold applies to the
     /// metric itself.
     /// </summary>
     [Id(8)]

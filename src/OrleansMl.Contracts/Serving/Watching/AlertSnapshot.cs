@@ -30,8 +30,7 @@ public sealed record AlertSnapshot
     public string? Feature { get; init; }
 
     /// <summary>
-    /// The latest measurement of the alert's metric. For an alert that cleared because the metric recovered, the value is the
-    /// measurement that cleared the alert, not the measurement that raised it.
+    /// The latest measurement of the alert's metric. Once the metric has recovered, this is the value that cleared the alert.
     /// </summary>
     [Id(6)]
     public required double Value { get; init; }
@@ -49,8 +48,7 @@ public sealed record AlertSnapshot
     public DateTimeOffset? ClearedAt { get; init; }
 
     /// <summary>
-    /// The reason why the alert was cleared, set only if the cause was something other than the metric returning within its
-    /// threshold.
+    /// The reason why the alert was cleared. Null if the metric simply recovered, or if the alert is still active.
     /// </summary>
     [Id(10)]
     public string? Reason { get; init; }

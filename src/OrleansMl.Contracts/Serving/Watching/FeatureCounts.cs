@@ -8,8 +8,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 public sealed record FeatureCounts
 {
     /// <summary>
-    /// The number of values in each bin or category, in the order defined by the model version's monitoring profile (its histogram
-    /// layout).
+    /// The number of values in each bin or category. The bins and their order are defined in the monitoring profile of the model version.
     /// </summary>
     [Id(0)]
     public required IReadOnlyList<long> Bins { get; init; }

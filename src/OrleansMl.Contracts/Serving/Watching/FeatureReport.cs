@@ -43,8 +43,7 @@ public sealed record FeatureReport
         new Dictionary<WatchMeasure, double>();
 
     /// <summary>
-    /// The histogram of the live values, which is included in the report on the whole period but not in the reports on individual
-    /// time windows.
+    /// The histogram of the live values. It is provided only for the whole reporting period, not for individual time windows.
     /// </summary>
     [Id(9)]
     public IReadOnlyList<HistogramBin> Histogram { get; init; } = [];

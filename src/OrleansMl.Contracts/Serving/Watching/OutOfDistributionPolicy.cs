@@ -3,16 +3,16 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// The settings for flagging input rows that are far from the reference data, including unusual combinations of normal values. A
-/// row's distance from the reference data is its mean Mahalanobis distance to its five nearest neighbours in a sample of that data.
+/// The settings for flagging input rows that are far from the reference data, including unusual combinations of normal values. The
+/// detector finds a row's five nearest neighbours in a sample of the reference data, and averages the Mahalanobis distances to them.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutOfDistributionPolicy")]
 public sealed record OutOfDistributionPolicy
 {
     /// <summary>
-    /// The fraction of normal rows that are wrongly flagged as out of distribution, 0.001 to 0.2. The distance threshold is chosen so
-    /// that the fraction of held-out reference rows above the threshold equals the false positive rate.
+    /// The fraction of normal rows that are wrongly flagged as out of distribution, 0.001 to 0.2. The distance threshold is calibrated to
+    /// flag this fraction of held-out reference rows.
     /// </summary>
     /// <value>The default is 0.01.</value>
     [Id(0)]

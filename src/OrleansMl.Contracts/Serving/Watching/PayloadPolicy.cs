@@ -28,14 +28,15 @@ public sealed record PayloadPolicy
     [Id(3)]
     public bool Caller { get; init; }
 
-    /// <summary>The number of buffered rows at which a silo writes them to the dataset as a new shard, 1 to 1,000,000.</summary>
+    /// <summary>How many rows a silo buffers before writing them to the dataset as a new shard, 1 to 1,000,000.</summary>
     /// <value>The default is 10,000.</value>
     [Id(4)]
     [Range(1, 1_000_000)]
     public int FlushRows { get; init; } = 10_000;
 
     /// <summary>
-    /// The number of seconds after which buffered rows are written as a shard, however few they are, 1 to 86,400. If a silo is
+    /// The flush interval in seconds, 1 to 86,400. After this time, a silo writes its buffered rows to the dataset, even if there are
+    /// only a few. If a silo is
     /// killed, it loses at most the rows that it logged during one flush interval.
     /// </summary>
     /// <value>The default is 300.</value>

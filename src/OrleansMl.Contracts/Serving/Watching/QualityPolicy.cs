@@ -3,8 +3,9 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// The settings for monitoring prediction quality against ground truth. Predictions routed by the traffic policy are stored, and are
-/// joined with their ground-truth label or number when it is reported (<c>POST …/feedback</c>). Quality monitoring requires the
+/// The settings for monitoring prediction quality against ground truth. The server stores the predictions that the traffic policy
+/// routes. When you report the ground truth (<c>POST …/feedback</c>), it is joined with the stored prediction. Quality monitoring
+/// requires the
 /// serving policy's <c>traffic</c> section, because only predictions routed by a traffic policy have IDs.
 /// </summary>
 [GenerateSerializer, Immutable]

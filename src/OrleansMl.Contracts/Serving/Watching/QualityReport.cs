@@ -27,8 +27,8 @@ public sealed record QualityReport
 
     /// <summary>
     /// The number of outcomes whose label matched no class of the model. Outcomes with an unmatched label count as wrong predictions
-    /// in <see cref="Metrics"/>. The count is always 0 for a model that outputs no probabilities or has 100 or more classes, because
-    /// its full class list is then unknown.
+    /// in <see cref="Metrics"/>. This check needs the full list of classes, so the model must output probabilities and have fewer than
+    /// 100 classes. For other models, the count is always 0.
     /// </summary>
     [Id(4)]
     public long UnmatchedLabels { get; init; }

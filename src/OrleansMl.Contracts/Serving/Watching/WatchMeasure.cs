@@ -13,7 +13,7 @@ public enum WatchMeasure
     /// <summary>The base-2 Jensen-Shannon distance to the reference data, from 0 (identical) to 1.</summary>
     JensenShannon = 1,
 
-    /// <summary>The largest difference between the live and reference fractions of a bin or category, 0 to 1.</summary>
+    /// <summary>The largest difference between live and reference data in the relative frequency of any bin or category, 0 to 1.</summary>
     LInfinity = 2,
 
     /// <summary>The fraction of missing values in live requests minus the fraction in the reference data, from −1 to 1.</summary>
@@ -30,15 +30,14 @@ public enum WatchMeasure
 
     /// <summary>
     /// The Brier score (0 to 2): the mean squared error of the predicted probabilities against reported ground truth, summed over
-    /// classes. For two classes, the monitored Brier score is twice the <c>brier</c> in a model's evaluation report, because
-    /// monitoring sums the error over both classes.
+    /// classes. For a binary classifier, model reports count only one class, so their <c>brier</c> is half this value.
     /// </summary>
     Brier = 7,
 
     /// <summary>
     /// The expected calibration error (0 to 1): the mean gap between confidence and accuracy over ten confidence bins, computed from
-    /// reported ground truth. For two classes, the <c>ece</c> in a model's evaluation report can differ, because it uses the positive
-    /// class's probability instead of the confidence.
+    /// reported ground truth. For a binary classifier, a model report can show a different value (<c>ece</c>). The report uses the
+    /// probability of the positive class, whereas monitoring uses that of the predicted class.
     /// </summary>
     CalibrationError = 8,
 

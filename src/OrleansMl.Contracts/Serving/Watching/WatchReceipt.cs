@@ -6,15 +6,16 @@ namespace OrleansMl.Contracts.Serving.Watching;
 public sealed record WatchReceipt
 {
     /// <summary>
-    /// The number of the last time window that accepts no more counts. The silo can stop reporting counts for all time windows up to
+    /// The number of the most recently closed time window. A closed window accepts no more counts. The silo can stop reporting counts for
+    /// all time windows up to
     /// and including <c>DurableThrough</c>.
     /// </summary>
     [Id(0)]
     public required long DurableThrough { get; init; }
 
     /// <summary>
-    /// Whether the report was counted. A report is not counted if it used outdated histogram bins or an outdated window length, and
-    /// the silo must then discard its counts.
+    /// Whether the report was counted. A report is not counted if it used outdated histogram bins or an outdated window length. The silo
+    /// must then discard its counts.
     /// </summary>
     [Id(1)]
     public required bool Taken { get; init; }

@@ -12,8 +12,8 @@ public sealed record WatchedQuality
     public int? Version { get; init; }
 
     /// <summary>
-    /// The alias, version number or <c>latest</c> that the requests specified, or an empty string for requests that specified no
-    /// version. The reference is null if this entry groups predictions by <see cref="Version"/>.
+    /// The alias, version number or <c>latest</c> that the requests specified. Empty if they specified no version. Null if this entry
+    /// groups predictions by <see cref="Version"/>.
     /// </summary>
     [Id(1)]
     public string? Reference { get; init; }

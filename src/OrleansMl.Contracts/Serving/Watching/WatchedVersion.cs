@@ -20,13 +20,13 @@ public sealed record WatchedVersion
     public DatasetVersionId? Reference { get; init; }
 
     /// <summary>
-    /// Messages that say which inputs, outputs or checks are not monitored or not compared with the reference data, and why.
+    /// Messages that explain gaps in monitoring, such as a skipped check or an input that cannot be compared with the reference data.
     /// </summary>
     [Id(3)]
     public IReadOnlyList<string> Problems { get; init; } = [];
 
     /// <summary>
-    /// The total statistics since the version was first monitored under the current monitoring policy, including the time window
+    /// The version's cumulative statistics under the current monitoring policy, including the time window
     /// still in progress.
     /// </summary>
     [Id(4)]

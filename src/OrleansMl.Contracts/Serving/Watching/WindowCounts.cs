@@ -22,8 +22,8 @@ public sealed record WindowCounts
     public long Outliers { get; init; }
 
     /// <summary>
-    /// The counts for each monitored input or output, in the order defined by the model version's monitoring profile (its histogram
-    /// layout).
+    /// The counts for each monitored input or output. They are in the same order as in the monitoring profile, which defines the
+    /// histograms for this model version.
     /// </summary>
     [Id(4)]
     public required IReadOnlyList<FeatureCounts> Features { get; init; }

@@ -30,7 +30,7 @@ public sealed record WindowReport
     public required IReadOnlyList<FeatureReport> Features { get; init; }
 
     /// <summary>
-    /// The number of rows that are far from the reference data, or null if no row's distance from the reference data was measured.
+    /// The number of rows that are far from the reference data. Null if no rows were checked.
     /// </summary>
     [Id(6)]
     public long? OutOfDistribution { get; init; }

@@ -20,7 +20,8 @@ public sealed record TrainingDiagnostics
     public required IReadOnlyList<LayerDiagnostics> Layers { get; init; }
 
     /// <summary>
-    /// The result of the sanity check that fits a few rows before training, or null if no check was requested. If the sanity check fails,
+    /// The result of the sanity check, which tests before training whether the model can fit a few rows. Null if no check was requested.
+    /// If the sanity check fails,
     /// the failure is reported as the run's error, not in this property.
     /// </summary>
     [Id(2)]

@@ -6,8 +6,9 @@ namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
 /// Loads a certificate and its private key from files, and reloads them when the files change. The files are checked for changes before
-/// each TLS handshake, at most once a second. Changes are detected by comparing file contents, because file watchers and timestamps miss
-/// updates to secrets that are mounted through symbolic links. If a file cannot be read, the last valid certificate stays in use. The class
+/// each TLS handshake, at most once a second. Changes are detected by comparing file contents. File watchers and timestamps would
+/// miss updates to secrets that are mounted through symbolic links. If a file cannot be read, the last valid certificate stays in
+/// use. The class
 /// is thread-safe.
 /// </summary>
 public sealed class CertificateSource

@@ -33,7 +33,7 @@ public sealed class PeerCertificateCheck
     /// <param name="certificate">The peer's certificate; null if the peer presented no certificate.</param>
     /// <param name="intermediates">The intermediate certificates that the peer sent.</param>
     /// <param name="asServer">Whether the peer is the server of the connection.</param>
-    /// <param name="roles">The roles of which the certificate must have at least one. If the list is empty, any role is accepted.</param>
+    /// <param name="roles">The accepted roles. The certificate must have at least one of them. If the list is empty, any role is accepted.</param>
     public string? Refusal(
         X509Certificate2? certificate,
         X509Certificate2Collection? intermediates,
