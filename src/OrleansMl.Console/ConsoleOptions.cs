@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Console;
 
 /// <summary>
-/// Whether the web console is served at <c>/console</c>, how users sign in to it, and how much its pages show and how often they refresh.
+/// Settings of the web console at <c>/console</c>, including sign-in, page sizes and refresh intervals.
 /// </summary>
 public sealed class ConsoleOptions
 {
@@ -21,7 +21,7 @@ public sealed class ConsoleOptions
     public double SessionHours { get; set; } = 12;
 
     /// <summary>
-    /// Seconds between refreshes of a page's live metrics, and between checks that the viewer's session is still valid. If a silo is
+    /// Seconds between refreshes of a page's live metrics. The viewer's session is rechecked at the same interval. If a silo is
     /// updating more than 16 visible pages, the refresh interval grows in proportion to the number of pages.
     /// </summary>
     /// <value>The default is 2; 0.1 to 60.</value>
@@ -29,7 +29,7 @@ public sealed class ConsoleOptions
     public double RefreshSeconds { get; set; } = 2;
 
     /// <summary>
-    /// Maximum open pages that this silo updates live. Each live page holds a connection and reads data. Pages beyond the limit show a
+    /// Maximum number of open browser pages that get live updates from this silo. Each live page holds a connection and reads data. Pages beyond the limit show a
     /// static snapshot, with a notice that they are not being updated.
     /// </summary>
     /// <value>The default is 200; 0 to 10,000.</value>

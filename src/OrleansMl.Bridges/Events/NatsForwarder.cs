@@ -178,7 +178,7 @@ internal sealed class NatsForwarder : IEventHandler
             return;
         if (error.ErrCode == MessageTooLarge)
             throw new InvalidInputException(
-                $"Event '{message.Id}' produces a message of {bytes} bytes, which is too large for the NATS stream of subject '{subject}'. Raise the stream's max_msg_size, then retry the event from the dead-letter queue."
+                $"Event '{message.Id}' produces a message of {bytes} bytes, which is too large for the NATS stream that stores the subject '{subject}'. Raise the stream's max_msg_size, then retry the event from the dead-letter queue."
             );
         // The stream is full, or not itself: events wait.
         throw new UnavailableException(

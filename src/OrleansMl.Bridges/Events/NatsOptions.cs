@@ -5,7 +5,7 @@ namespace OrleansMl.Bridges.Events;
 
 /// <summary>
 /// The connection to NATS JetStream, and the bridges that copy events between its streams and the cluster's topics. Use the same bridge
-/// settings on all silos. Each partition of a bridge is processed by one silo at a time.
+/// settings on all silos. The silos share the work, and only one silo at a time copies a given partition.
 /// </summary>
 public sealed class NatsOptions : ICheckedOptions
 {
@@ -35,7 +35,7 @@ public sealed class NatsOptions : ICheckedOptions
     public IDictionary<string, string> Incoming { get; set; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Bridges from the cluster's topics to NATS subjects that a JetStream stream captures. Each entry maps a bridge name to <c>TOPIC
+    /// Bridges that copy events from the cluster's topics to NATS subjects. Each subject must belong to a JetStream stream. Each entry maps a bridge name to <c>TOPIC
     /// SUBJECT</c>.
     /// </summary>
     public IDictionary<string, string> Outgoing { get; set; } = new Dictionary<string, string>();

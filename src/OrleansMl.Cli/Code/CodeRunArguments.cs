@@ -23,7 +23,7 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<string?> _environment = command.Option<string?>(
         "--environment NAME",
-        "The environment to run the code in, as configured by the cluster's operator. Default: default."
+        "The environment to run the code in, as configured by the cluster's operator. Default: the environment named 'default'."
     );
     private readonly Option<string?> _accelerator = command.Option<string?>(
         "--accelerator KIND",

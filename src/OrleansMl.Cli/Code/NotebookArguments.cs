@@ -70,7 +70,7 @@ internal sealed class NotebookArguments
         return words is [var path]
             ? (path.Value, parameters.ToJson())
             : throw new InvalidInputException(
-                $"Expected one notebook, got {(words.Count == 0 ? "none" : string.Join(", ", words.Select(word => $"'{word.Value}'")))}. Pass only the notebook to run; an output file goes after --output."
+                $"Expected one notebook, got {(words.Count == 0 ? "none" : string.Join(", ", words.Select(word => $"'{word.Value}'")))}. Pass only the notebook to run. To name an output file, use --output."
             );
     }
 

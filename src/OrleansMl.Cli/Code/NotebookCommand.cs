@@ -69,7 +69,7 @@ internal static class NotebookCommand
             };
             if (options.Entry is null && Directory.Exists(path))
                 throw new InvalidInputException(
-                    $"'{path}' is a folder. Name the notebook in it with --entry."
+                    $"'{path}' is a folder. Use --entry to choose which of its notebooks to run."
                 );
 
             var task = await session.Client.Code.SubmitNotebookAsync(

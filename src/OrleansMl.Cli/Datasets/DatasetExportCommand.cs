@@ -33,7 +33,7 @@ internal static class DatasetExportCommand
         );
         var splitColumn = command.Option<string?>(
             "--split-column NAME",
-            "Add a column of this name that holds each row's split."
+            "Write each row's split to an extra column with this name."
         );
 
         return command.Runs(async session =>

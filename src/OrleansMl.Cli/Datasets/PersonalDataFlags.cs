@@ -23,7 +23,7 @@ internal static class PersonalDataFlags
         {
             [PersonalDataAction.Drop] = command.Option<string[]>(
                 "--drop COLUMN",
-                "Leave this column out of this version and later ones; repeatable."
+                "Drop this column from the imported dataset version and all later versions; repeatable."
             ),
             [PersonalDataAction.Pseudonymize] = command.Option<string[]>(
                 "--pseudonymize COLUMN",

@@ -29,7 +29,7 @@ internal static class ScreenCommand
         );
         var minScore = command.Option<double?>(
             "--min-score SCORE",
-            "Flag rows that score at least this value (above 0, at most 1). With the default threshold, about two in three flagged rows turn out to be mislabeled."
+            "Flag a row as suspect when its score reaches this threshold (above 0, at most 1). With the default threshold, about two in three flagged rows turn out to be mislabeled."
         );
         var output = command.Option<string?>(
             "--output FILE",

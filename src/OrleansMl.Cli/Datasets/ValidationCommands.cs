@@ -59,7 +59,7 @@ internal static class ValidationCommands
     {
         var command = new Command(
             "validate",
-            "Validate a dataset version's new rows against the earlier rows. Exit with code 1 on a blocking anomaly."
+            "Validate the new rows of a dataset version by comparing them with the earlier rows. Exit with code 1 if an anomaly is serious enough to block the version."
         ).Examples(
             "oml dataset validate parcels@2",
             "oml dataset validate march --against parcels"
@@ -71,7 +71,7 @@ internal static class ValidationCommands
         );
         var mark = command.Option<bool>(
             "--mark",
-            "Block the dataset version if validation finds a blocking anomaly. Otherwise, mark the version as passed."
+            "Block the dataset version if it fails validation. Otherwise, mark the version as passed."
         );
         return command.Runs(async session =>
         {
@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version from use in training and scoring. If later versions contain the rows that the blocked version added, the command also creates a new version without those rows."
+                "Block a dataset version from use in training and scoring. Later versions may have inherited the blocked rows. In that case, the command also creates a new version without those rows."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );

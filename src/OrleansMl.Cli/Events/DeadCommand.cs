@@ -11,7 +11,7 @@ internal static class DeadCommand
     {
         var command = new Command(
             "dead",
-            "List, retry or discard a consumer group's dead letters."
+            "List, retry or discard dead letters: the events that a consumer group failed to process."
         );
         var topic = TopicCommand.Topic(command);
         var group = command.Argument<string>("GROUP", "The group or subscription.");

@@ -42,7 +42,7 @@ internal static class SubscriptionCommand
         );
         var file = command.Argument<string>(
             "FILE",
-            "The subscription, YAML or JSON; - is standard input."
+            "A YAML or JSON file that defines the subscription. Use '-' to read standard input."
         );
         return command.Shows(
             async session =>
@@ -69,7 +69,7 @@ internal static class SubscriptionCommand
     {
         var (command, client) = Named(
             "seek",
-            "Move the read position to a given position or time.",
+            "Make a subscription read its topic from a given position or time.",
             " 2026-03-01T00:00:00Z --recompute"
         );
         var position = command.Argument<string>(
@@ -78,7 +78,7 @@ internal static class SubscriptionCommand
         );
         var recompute = command.Option<bool>(
             "--recompute",
-            "Score already processed events again, and publish the predictions as new events."
+            "Rescore events that were already processed, and publish the predictions as new events."
         );
         return command.Shows(
             session =>

@@ -10,7 +10,7 @@ namespace OrleansMl.Cli.Events;
 internal static class TopicCommand
 {
     public static Command Build() =>
-        new Command("topic", "Create, publish to and read event topics.")
+        new Command("topic", "Create topics, publish events and read events.")
         {
             List(),
             Create(),
@@ -113,7 +113,7 @@ internal static class TopicCommand
         );
         var file = command.Option<string?>(
             "--file JSONL",
-            "A file with one event per line, each {\"id\":…,\"key\":…,\"type\":…,\"data\":…}; - is standard input."
+            "A file with one event per line, each {\"id\":…,\"key\":…,\"type\":…,\"data\":…}. Use '-' to read standard input."
         );
         command.Examples(
             "oml topic publish clicks --data '{\"age\":41}' --key customer-7 --id click-1",

@@ -68,7 +68,7 @@ internal static class ExperimentCommand
         {
             if (result.GetResult(csv) is not null && result.GetResult(columns) is not null)
                 result.AddError(
-                    "--column cannot be combined with --csv: the file has all columns."
+                    "--column cannot be combined with --csv: the CSV file always contains all columns."
                 );
         });
         command.Examples(

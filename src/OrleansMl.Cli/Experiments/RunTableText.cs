@@ -52,7 +52,7 @@ internal static class RunTableText
         var hidden = table.Metrics.Count + table.DifferingParams.Count - columns.Count;
         if (chosen.Count == 0 && hidden > 0)
             session.Note(
-                $"note: {hidden} of the metrics and differing parameters are not shown. Select columns with --column, or export all of them with --csv."
+                $"note: {hidden} of the metric and parameter columns are not shown. Select columns with --column, or export all of them with --csv."
             );
         foreach (
             var column in chosen.Where(column =>

@@ -100,7 +100,7 @@ internal static class FeatureCommand
         );
         var at = command.Option<string?>(
             "--at TIME",
-            "Read the values as of this time, which is in UTC unless it has an offset. Default: now."
+            "Read the feature values as they were at this time. A time without a UTC offset is read as UTC. Default: now."
         );
         command.Examples($"oml feature read {Example} carrier=Kite");
         return command.Shows(
@@ -141,7 +141,7 @@ internal static class FeatureCommand
     {
         var command = new Command(
             "publish",
-            "Publish the latest feature data for serving immediately. The cluster also publishes new data automatically within a minute."
+            "Start serving the latest feature data now. Without this command, the cluster starts serving new data within a minute."
         );
         var views = command.Argument<string[]>(
             "VIEW",

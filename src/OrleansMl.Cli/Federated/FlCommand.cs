@@ -25,7 +25,7 @@ internal static class FlCommand
             ),
             One.Runs(
                 "watch",
-                "Watch a federated job until it ends; exit 1 unless it succeeds. With --json, print one line per change.",
+                "Watch a federated job until it ends. Exit with code 1 if the job does not succeed. With --json, print one line per change.",
                 (session, job) =>
                     FlFollower.FollowAsync(session, job, eachChange: true, session.Stopping)
             ),
@@ -44,7 +44,7 @@ internal static class FlCommand
             ),
             One.Shows(
                 "cancel",
-                "Cancel a job and discard its current round. The job's latest weights are registered as a version.",
+                "Cancel a job and discard its current round. The job's latest weights are registered as a model version.",
                 async (session, job) =>
                 {
                     var told = await session.Client.Federated.CancelAsync(job, session.Stopping);

@@ -105,7 +105,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "from-run",
-            "Create a retraining flow from a run. The flow validates new data, retrains, and serves the new model if it performs better."
+            "Create a retraining flow from an existing training run. The flow validates new data, retrains, and serves the new model if it performs better."
         );
         var name = Name(command);
         var run = command.Argument<string>("RUN", "The run's id.");
@@ -248,7 +248,7 @@ internal static class FlowCommand
     {
         var command = new Command(
             "backfill",
-            "Run a flow for earlier dataset versions or for past times in its schedule. The command shows the progress of the runs."
+            "Backfill a flow: run it for earlier dataset versions, or for scheduled times in the past. The command shows the progress of the runs."
         );
         var name = Name(command);
         var dataset = command.Option<string?>(
@@ -378,5 +378,5 @@ internal static class FlowCommand
         command.Argument<string>("FLOW", "The flow's name.");
 
     private static Argument<string> File(Command command) =>
-        command.Argument<string>("FILE", "The flow, YAML or JSON; '-' reads standard input.");
+        command.Argument<string>("FILE", "A YAML or JSON file that defines the flow. Use '-' to read standard input.");
 }

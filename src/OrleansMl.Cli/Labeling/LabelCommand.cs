@@ -41,7 +41,7 @@ internal static class LabelCommand
     {
         var command = new Command(
             "save",
-            "Create or update a labeling, which defines the classes and labeling functions for a dataset."
+            "Create or update a labeling definition, which lists the classes and labeling functions for a dataset."
         );
         var name = Name(command);
         var file = command.Argument<string>(
@@ -188,7 +188,7 @@ internal static class LabelCommand
     private static Option<string?> Dataset(Command command) =>
         command.Option<string?>(
             "--dataset NAME",
-            "The dataset version to use, as NAME or NAME@VERSION. Default: the labeling's dataset."
+            "The dataset version to use, as NAME or NAME@VERSION. Default: the dataset named in the labeling definition."
         );
 
     private static Argument<string> Name(Command command) =>

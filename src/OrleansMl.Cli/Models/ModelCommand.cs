@@ -80,7 +80,7 @@ internal static class ModelCommand
     {
         var command = new Command(
             "show",
-            "Show a model's aliases and their history, or a version's signature, lineage and scores."
+            "Show a model's aliases and their history. For a single version, show its signature, lineage and scores."
         );
         var model = command.Argument<string>(
             "MODEL",

@@ -40,7 +40,7 @@ internal static class RepositoryCommands
     {
         var command = new Command(
             "unload",
-            "Unload a version on every silo and reject its requests until it is loaded again."
+            "Unload a model version on every silo. Requests for that version are rejected until you load it again."
         );
         var model = Model(command);
         command.Examples("oml model unload fashion@2");

@@ -16,7 +16,7 @@ internal static class ServingCommand
         var model = command.Argument<string>("MODEL", "The model's name.");
         var file = command.Argument<string?>(
             "FILE",
-            "Replace the whole policy with this JSON file; - is standard input. Default: show the policy.",
+            "Replace the whole policy with this JSON file. Use '-' to read standard input. Default: show the policy.",
             arity: ArgumentArity.ZeroOrOne
         );
         var expected = command.Option<long?>(

@@ -17,10 +17,10 @@ internal static class TrafficCommand
             Show(),
             Set(),
             Compare(),
-            Move("advance", "Advance the canary to its next step.", CanaryAction.Advance),
+            Move("advance", "Advance the canary rollout to its next traffic percentage.", CanaryAction.Advance),
             Move(
                 "promote",
-                "Route all traffic to the canary version and point the alias at that version.",
+                "Route all traffic to the canary version and point the rollout's alias (such as champion) at that version.",
                 CanaryAction.Promote
             ),
             Move(
@@ -56,11 +56,11 @@ internal static class TrafficCommand
         var model = Model(command);
         var split = command.Option<string[]>(
             "--split REF=WEIGHT",
-            "A version or alias and its traffic weight; repeatable. The settings outcome, feedbackWindowSeconds and aliases are kept."
+            "A version or alias and its traffic weight; repeatable. This option does not change the traffic settings 'outcome', 'feedbackWindowSeconds' and 'aliases'."
         );
         var outcome = command.Option<string?>(
             "--outcome KIND",
-            "With --split, the type of the reported outcomes: binary (0 or 1) or number. Higher outcomes are better."
+            "The type of outcome that you report as feedback on predictions: 'binary' (0 or 1) or 'number'. Higher values count as better. Requires --split."
         );
         outcome.AcceptOnlyFromAmong("binary", "number");
         var file = command.Option<string?>(
@@ -69,7 +69,7 @@ internal static class TrafficCommand
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section. Requests then go to the version with the alias 'champion', or to the latest version if there is no champion."
+            "Remove the traffic section from the model's serving policy. Requests then go to the version with the alias 'champion', or to the latest version if there is no champion."
         );
         var force = command.Option<bool>(
             "--force",
@@ -92,7 +92,7 @@ internal static class TrafficCommand
                 result.GetValue(outcome) is not null
                 && result.GetValue(split) is not { Length: > 0 }
             )
-                result.AddError("--outcome requires --split; in a file, set traffic.outcome.");
+                result.AddError("--outcome requires --split. If you use --file, set 'traffic.outcome' in that file instead.");
         });
         return command.Runs(async session =>
         {

@@ -9,7 +9,7 @@ internal static class TrafficText
 {
     private const int ShownDecisions = 10;
     private const string HigherIsBetter =
-        "Higher outcomes count as better; report an error or a cost as a negative value.";
+        "Higher outcomes count as better. If lower is better, as with a cost, report the value with a minus sign.";
 
     public static void Show(CliSession session, TrafficSnapshot traffic)
     {
@@ -71,9 +71,9 @@ internal static class TrafficText
             ("significant", m => m.Significant ? "yes" : "no")
         );
         session.Line(
-            "The always-valid p-value decides 'significant', and you can check it as often as you like."
+            "Significance is based on the always-valid p-value, which stays reliable however often you check it."
         );
-        session.Line("The interval and the p-value hold only for a sample size fixed in advance.");
+        session.Line("The confidence interval and the ordinary p-value are valid only if you chose the sample size in advance.");
         if (comparison.Metrics.Any(m => m.Metric == "outcome"))
             session.Line(HigherIsBetter);
     }

@@ -16,7 +16,7 @@ internal static class DoctorCommand
         );
         var data = command.Option<string?>(
             "--data DIR",
-            "The silo's data folder. Default: 'oml-data' if it exists, or else the data folder of the installed service. If a running silo uses the data folder, the checks use the arguments and environment variables that the silo was started with."
+            "The silo's data folder. Default: 'oml-data' if it exists, or else the data folder of the installed service. If the silo is running, the checks use the arguments and environment variables that it was started with."
         );
         var config = command.Option<string?>("--config FILE", "The silo's configuration file.");
         var rest = command.Argument<string[]>(

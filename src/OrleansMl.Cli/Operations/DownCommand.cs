@@ -10,7 +10,7 @@ internal static class DownCommand
     {
         var command = new Command(
             "down",
-            "Stop the silo that uses a data folder. Before it stops, the silo saves a checkpoint of each training run, so that the cluster can resume the runs."
+            "Stop a local silo, identified by its data folder. Before it stops, the silo saves a checkpoint of each training run, so that the cluster can resume the runs."
         );
         var data = command.Option<string>(
             "--data DIR",

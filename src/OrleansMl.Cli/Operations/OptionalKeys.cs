@@ -6,7 +6,7 @@ namespace OrleansMl.Cli.Operations;
 internal static class OptionalKeys
 {
     public const string Warning =
-        "warning: the database holds API keys, but this silo does not require a key: any program on this machine has administrator access. To require a key, restart the silo with Security:ApiKeys.";
+        "warning: the database holds API keys, but this silo does not require a key: any program on this machine has administrator access. To require a key, set Security:ApiKeys and restart the silo.";
 
     /// <summary>Returns whether the silo lists a valid API key to a caller that sends no key. Changes <paramref name="options"/>.</summary>
     public static async Task<bool> AreStoredAsync(

@@ -34,11 +34,11 @@ internal static class UpCommand
         detach.Aliases.Add("-d");
         var grpc = command.Option<string?>(
             "--grpc-url URL",
-            "Address for unencrypted gRPC; port 0 picks a free port. Default: the configured address, else disabled."
+            "Address for unencrypted gRPC; port 0 picks a free port. Default: the address in the silo's configuration. Without an address, unencrypted gRPC is disabled."
         );
         var flow = command.Option<string?>(
             "--flow FILE",
-            "Save and run the flow in this file. The file name becomes the flow's name. The flow may import data from the folder that contains the flow file."
+            "Save and run the flow that this file defines. The file name becomes the flow's name. The flow may import data from the folder that contains the flow file."
         );
         var rest = command.Argument<string[]>(
             "SILO-ARGUMENTS",

@@ -25,7 +25,7 @@ internal static class ReportFlags
         );
         var split = command.Option<string?>(
             "--split",
-            "The split to evaluate on. By default, a report on the training dataset uses the held-out rows. If the model was not trained on the dataset, the report uses all rows."
+            "The split to evaluate on. If the model was trained on the dataset, the default is the held-out rows. For any other dataset, the default is all rows."
         );
         split.AcceptOnlyFromAmong("test", "validation", "train", "all");
         var groups = command.Option<string[]>(

@@ -74,7 +74,7 @@ internal static class AutoCommand
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(
             "--positive-class LABEL",
-            "The positive class of a binary target. The decision threshold, precision, recall and pr_auc all refer to this class. Default: the rarer class, unless a class is named 'true', 'yes' or '1'."
+            "The positive class of a binary target. The decision threshold, precision, recall and pr_auc all refer to this class. Default: the class named 'true', 'yes' or '1'. If there is no such class, the rarer class is used."
         );
         var table = TableFlags.AddTo(command);
         return command.Runs(async session =>

@@ -13,7 +13,7 @@ internal static class ThresholdOption
     public static Option<string?> AddTo(Command command) =>
         command.Option<string?>(
             "--threshold GOAL",
-            $"The decision threshold for binary classification. A number sets a fixed threshold. To tune the threshold automatically, pass f1, a target recall or precision, or the costs of errors. Examples: {Forms}."
+            $"The decision threshold for binary classification. A number sets a fixed threshold. To tune the threshold automatically, pass a goal instead. The goal can be the best F1 score, a target recall or precision, or the lowest misclassification cost. Examples: {Forms}."
         );
 
     /// <summary>Converts the option to the value of the search document's key, which the gateway checks.</summary>

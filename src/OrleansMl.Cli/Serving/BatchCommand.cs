@@ -11,7 +11,7 @@ internal static class BatchCommand
         var command = new Command("batch", "Score the rows of a dataset with a model.");
         var file = command.Argument<string>(
             "FILE",
-            "The definition, YAML or JSON; '-' reads standard input."
+            "A YAML or JSON file with the definition. Use '-' to read standard input."
         );
         var follow = command.Option<bool>(
             "--follow",

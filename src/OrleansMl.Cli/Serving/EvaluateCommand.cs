@@ -52,7 +52,7 @@ internal static class EvaluateCommand
         );
         var batch = command.Option(
             "--batch-size",
-            "With --images: examples per request, 1 to 1000.",
+            "Number of images per request when you use --images, 1 to 1000.",
             otherwise: 100
         );
         batch.Validators.Add(result =>

@@ -144,7 +144,7 @@ internal sealed class EvaluationReport
             session.Note(
                 _reported.Count == 0
                     ? "error: --check has nothing to compare with, because training reported no scores on this split."
-                    : $"error: {string.Join("; ", _reported.Where(m => !Matches(m.Key, m.Value)).Select(m => $"the served {m.Key} {_metrics[m.Key]:0.######} differs from the reported {m.Value:0.######}"))}."
+                    : $"error: {string.Join("; ", _reported.Where(m => !Matches(m.Key, m.Value)).Select(m => $"the served {m.Key} {_metrics[m.Key]:0.######} differs from the {m.Value:0.######} reported by training"))}."
             );
             code = ExitCodes.Failed;
         }

@@ -33,11 +33,11 @@ internal static class ExplanationText
     {
         if (explain.Method is ExplanationMethod.Shapley)
             session.Note(
-                "note: for a classifier, the values are raw scores (log-odds for two classes)."
+                "note: for a classifier, contributions are measured in raw scores, not probabilities (log-odds for two classes)."
             );
         if (explain.Class is null)
             session.Note(
-                "note: for a classifier, each row's contributions refer to its explained_class. To explain one class in all rows, add --class LABEL."
+                "note: for a classifier, each row explains the class named in its 'explained_class' column. To explain the same class in all rows, add --class LABEL."
             );
     }
 

@@ -27,7 +27,7 @@ internal static class FeedbackCommand
         );
         var file = command.Option<string?>(
             "--file FILE",
-            "A JSON array of outcomes; - is standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number), and 'row' (the row of the request; default 0). For traffic experiments, add 'value' (higher is better). With only a 'value', you can replace 'prediction' with 'version' (the model version) and 'id' (any unique name for the outcome)."
+            "A file with a JSON array of outcomes. Use '-' to read standard input. Each outcome is an object with the prediction ID in 'prediction'. For quality monitoring, add 'label' (the true class) or 'actual' (the true number). If the request had several rows, give the row's index in 'row' (default 0). For traffic experiments, add 'value' (higher is better). If you report only a 'value', the prediction ID is optional. In its place, give the model version in 'version' and any unique name for the outcome in 'id'."
         );
         command.Examples(
             "oml feedback fashion --prediction 7-3-19ab3c4d5e6-9f3a01c2b4d5e6f7 --value 1",

@@ -31,7 +31,7 @@ internal static class JobCommand
             ),
             One.Runs(
                 "watch",
-                "Watch a job until it ends; exit 1 unless it succeeds.",
+                "Watch a job until it ends. Exit with code 1 if the job does not succeed.",
                 BatchCommand.FollowAsync
             ),
             One.Shows(

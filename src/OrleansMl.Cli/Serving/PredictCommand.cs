@@ -26,7 +26,7 @@ internal static class PredictCommand
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
             "--file FILE",
-            "A table or JSON file; - is standard input. If the input is a table (CSV, Excel, Parquet, …), the command adds the predictions as columns and writes the result as CSV. JSON must be a list of objects or {\"instances\": […]}."
+            "A table or JSON file with the input rows. Use '-' to read standard input. If the input is a table (CSV, Excel, Parquet, …), the command adds the predictions as columns and writes the result as CSV. JSON must be a list of objects or {\"instances\": […]}."
         );
         var output = command.Option<string?>(
             "--output CSV",
@@ -43,12 +43,12 @@ internal static class PredictCommand
         index.AllowMultipleArgumentsPerToken = true;
         var explain = command.Option<string?>(
             "--explain METHOD",
-            "Show each feature's contribution to the prediction. METHOD is occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file. A table gets one contribution column per input (per-row SHAP values)."
+            "Show each feature's contribution to the prediction. METHOD is occlusion, shapley (exact, for boosted trees) or shapley-sampling. Requires --row or --file. If you pass a table, the output gets one extra column per feature, with that feature's contribution (per-row SHAP values)."
         );
         explain.AcceptOnlyFromAmong("occlusion", "shapley", "shapley-sampling");
         var explainedClass = command.Option<string?>(
             "--class LABEL",
-            "The class that --explain explains. Default: each row's predicted class; for a binary output, true."
+            "The class to explain when you use --explain. Default: each row's predicted class. For a binary output, the default is the class 'true'."
         );
         var samples = command.Option(
             "--samples",

@@ -14,7 +14,7 @@ internal static class RunExportCommand
     {
         var command = new Command(
             "export",
-            "Write runs' curves, histograms and graphs for TensorBoard."
+            "Export the curves, histograms and graphs of runs in TensorBoard's format."
         );
         var ids = command.Argument<string[]>(
             "RUNS",

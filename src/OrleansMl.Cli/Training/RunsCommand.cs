@@ -26,7 +26,7 @@ internal static class RunsCommand
             ),
             One.Runs(
                 "watch",
-                "Watch a run until it ends; exit 1 unless it succeeds. With --json, print one event per line.",
+                "Watch a run until it ends. Exit with code 1 if the run does not succeed. With --json, print one event per line.",
                 (session, run) => RunFollower.FollowAsync(session, Id(run), eachEvent: true)
             ),
             One.Shows(

@@ -10,7 +10,7 @@ internal static class TrainCommand
     {
         var command = new Command(
             "train",
-            "Submit a training run, or validate or generate a configuration."
+            "Submit a training run. This command can also validate or generate a training configuration."
         );
         var config = command.Argument<string?>(
             "CONFIG",
@@ -19,7 +19,7 @@ internal static class TrainCommand
         );
         var follow = command.Option<bool>(
             "--follow",
-            "Watch the run until it ends; exit 1 unless it succeeds."
+            "Watch the run until it ends. Exit with code 1 if the run does not succeed."
         );
         follow.Aliases.Add("-f");
         var id = command.Option<string?>(
@@ -81,7 +81,7 @@ internal static class TrainCommand
                     );
                 if (result.GetValue(target) is { Length: > 0 })
                     result.AddError(
-                        "--target requires --template; in a configuration file, list the target columns under output_features."
+                        "--target requires --template. If you train from a configuration file, list the target columns under 'output_features' instead."
                     );
             }
             else if (hasConfig || result.GetValue(check) || result.GetValue(follow))

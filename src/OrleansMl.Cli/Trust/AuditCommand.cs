@@ -9,14 +9,14 @@ internal static class AuditCommand
     public static Command Build()
     {
         var command = new Command("audit", "Show who changed what, newest first.");
-        var actor = command.Option<string?>("--actor", "Only actions by this actor.");
+        var actor = command.Option<string?>("--actor", "Show only actions by this actor, such as a user or an API key.");
         var action = command.Option<string?>(
             "--action",
-            "Only actions with this prefix, for example model.alias."
+            "Show only actions whose name starts with this prefix, for example model.alias."
         );
         var subject = command.Option<string?>(
             "--subject",
-            "Only actions on this subject, for example model/fashion."
+            "Show only actions on this resource, for example model/fashion."
         );
         var request = command.Option<string?>(
             "--request ID",
@@ -24,12 +24,12 @@ internal static class AuditCommand
         );
         var from = command.Option<string?>(
             "--from TIME",
-            "Only actions at or after this time, for example 2026-01-31T12:00:00Z."
+            "Show only actions at or after this time, for example 2026-01-31T12:00:00Z."
         );
-        var to = command.Option<string?>("--to TIME", "Only actions before this time.");
+        var to = command.Option<string?>("--to TIME", "Show only actions before this time.");
         var before = command.Option<long?>(
             "--before ID",
-            "Only records older than the record with this ID."
+            "Show only records that are older than the one with this ID."
         );
         var limit = command.Option(
             "--limit",

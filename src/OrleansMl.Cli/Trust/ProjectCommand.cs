@@ -141,7 +141,7 @@ internal static class ProjectCommand
 
     private static Command Remove()
     {
-        var command = new Command("rm", "Delete a project that has no resources and no keys.");
+        var command = new Command("rm", "Delete a project that has no resources and no API keys.");
         var name = Name(command);
         command.Examples("oml project rm shop");
         return command.Shows(

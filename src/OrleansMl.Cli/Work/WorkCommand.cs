@@ -31,7 +31,7 @@ internal static class WorkCommand
             ),
             One.Runs(
                 "watch",
-                "Watch a task until it ends; exit 1 unless it succeeds.",
+                "Watch a task until it ends. Exit with code 1 if the task does not succeed.",
                 WorkFollower.FollowAsync
             ),
             Submit(),
@@ -97,7 +97,7 @@ internal static class WorkCommand
         );
         var follow = command.Option<bool>(
             "--follow",
-            "Watch the task until it ends; exit 1 unless it succeeds."
+            "Watch the task until it ends. Exit with code 1 if the task does not succeed."
         );
         var id = command.Option<string?>(
             "--work-id ID",

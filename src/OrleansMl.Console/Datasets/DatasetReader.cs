@@ -119,6 +119,6 @@ internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) 
         : QueuedSlots(
             running: 3,
             queued: 100,
-            "Too many dataset pages are reading rows on this silo: 3 are running and 100 are queued. Retry later."
+            "Too many dataset pages are reading rows on this silo: 3 reads are running and 100 are queued. Retry later."
         );
 }

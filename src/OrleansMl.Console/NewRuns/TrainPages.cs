@@ -59,7 +59,7 @@ internal static class TrainPages
     {
         if (form.Type is FormModelType.AutoMl && !Caller.Of(context).Models.All)
             throw RequestException.InsufficientScope(
-                "AutoML needs a key that is not limited to some models."
+                "AutoML needs an API key that has access to all models."
             );
 
         var config =

@@ -63,7 +63,7 @@ internal static class NotebookRenderer
         return budget.Omitted == omitted
             ? html
             : html
-                + "<p class=\"muted small\">This notebook repeats its images too often to show them all. Download it and open it in Jupyter.</p>";
+                + "<p class=\"muted small\">Some images are not shown, because this notebook repeats its images too often. Download the notebook and open it in Jupyter.</p>";
     }
 
     private static string RenderOutput(JsonElement output) =>

@@ -68,7 +68,7 @@ internal sealed class ConsoleSessions(
         var session = ProviderPrefix + Protect(_providerSessions, claims);
         if (session.Length > MaxLength)
             throw RequestException.Invalid(
-                $"Your session cookie would be {session.Length} bytes, but the maximum is {MaxLength}. The cookie must list your {identity.Groups.Count} groups and {identity.Models.Count} model patterns. Ask an administrator to grant your roles through fewer groups."
+                $"Your session cookie would be {session.Length} bytes, but the maximum is {MaxLength}. The cookie is this large because it lists your {identity.Groups.Count} groups and {identity.Models.Count} model patterns. Ask an administrator to grant your roles through fewer groups."
             );
 
         var settings = Settings(context, Lifetime);

@@ -4,8 +4,8 @@ namespace OrleansMl.Console.Trust;
 public sealed class SignInOptions
 {
     /// <summary>
-    /// The name of an issuer in <c>Security:Jwt:Issuers</c> that has an <c>Authority</c>. When a user signs in, the named issuer's claim
-    /// settings and role mapping are applied to the user's ID token. By default, users sign in only with API keys.
+    /// The identity provider that users sign in with. Give the name of an entry in <c>Security:Jwt:Issuers</c>. That entry must set
+    /// <c>Authority</c>. Its claim settings and role mapping are applied to each user's ID token. By default, users sign in only with API keys.
     /// </summary>
     public string? Issuer { get; set; }
 

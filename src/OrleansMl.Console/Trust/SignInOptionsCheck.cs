@@ -41,7 +41,7 @@ internal sealed class SignInOptionsCheck(IOptions<SecurityOptions> security)
         if (!options.Scopes.Contains("openid"))
             yield return $"{nameof(options.Scopes)}: expected a list that includes openid, got '{string.Join(", ", options.Scopes)}'.";
         if (options.RedirectUri is { Length: > 0 } address && !IsCallback(address))
-            yield return $"{nameof(options.RedirectUri)}: expected an https address, or http on loopback, that ends in {IdentityProvider.CallbackPath}, got '{address}'.";
+            yield return $"{nameof(options.RedirectUri)}: expected an https address that ends in {IdentityProvider.CallbackPath}, got '{address}'. Plain http is allowed only for loopback addresses.";
     }
 
     private static bool IsCallback(string address) =>

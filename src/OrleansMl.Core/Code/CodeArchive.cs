@@ -81,7 +81,7 @@ public static partial class CodeArchive
         catch (Exception error) when (error is InvalidDataException or NotSupportedException)
         {
             throw new InvalidInputException(
-                $"Expected a ZIP file, or a single file named by the query parameter 'name'. {error.Message}",
+                $"Expected a ZIP file. To upload a single file instead, pass its file name in the query parameter 'name'. {error.Message}",
                 error
             );
         }

@@ -16,33 +16,33 @@ public abstract record CodeDocument : IUsesResources
     public const string DefaultEnvironment = "default";
 
     /// <summary>The uploaded code.</summary>
-    [Key("The ID of the uploaded file or folder.", Unset = "the code is in source")]
+    [Key("The ID of the uploaded file or folder.", Unset = "the code is given in 'source'")]
     [Text("the ID that an upload returned, sha256:…", 71, "^sha256:[0-9a-f]{64}$")]
     public string? Code { get; init; }
 
     /// <summary>The text of the entry point.</summary>
-    [Key("The text of the file to run, instead of an upload.", Unset = "the code is uploaded")]
+    [Key("The source code to run, written inline instead of uploaded.", Unset = "the code is uploaded")]
     [Text("the file's text, at most 200,000 characters", 200_000)]
     public string? Source { get; init; }
 
     /// <summary>The file to run.</summary>
-    [Key("The file to run, as a path within the code.")]
+    [Key("The file to run, as a path within the uploaded code.")]
     [Text("a relative path such as train.py", CodeArchive.MaxPathLength)]
     public required string Entry { get; init; }
 
     /// <summary>The parameters.</summary>
-    [Key("Named values for the code.", Unset = "none")]
+    [Key("Named parameters that are passed to the script or notebook.", Unset = "none")]
     [Form(typeof(ParametersRule))]
     public JsonObject? Parameters { get; init; }
 
     /// <summary>The datasets, by file name.</summary>
-    [Key("Dataset versions that the code gets as NAME.parquet in OML_DATA_DIR.", Unset = "none")]
+    [Key("The dataset versions that the code can read. Each is provided as the file NAME.parquet in the folder OML_DATA_DIR.", Unset = "none")]
     [Form(typeof(DatasetFilesRule))]
     public IReadOnlyDictionary<string, string> Datasets { get; init; } =
         new Dictionary<string, string>();
 
     /// <summary>The name of the split column.</summary>
-    [Key("Adds a column with this name that holds each row's split.", Unset = "no such column")]
+    [Key("Write each row's split to an extra column with this name.", Unset = "no such column")]
     [Text("a column name", 200)]
     public string? SplitColumn { get; init; }
 
@@ -69,7 +69,7 @@ public abstract record CodeDocument : IUsesResources
 
     /// <summary>The memory limit of a worker in bytes.</summary>
     [Key(
-        "The memory limit of each worker, with its child processes.",
+        "The memory limit of each worker, including its child processes.",
         Unset = "Code:MaxMemoryBytes"
     )]
     [Form(typeof(ByteSizeRule))]

@@ -19,7 +19,7 @@ public sealed class CodeOptions
     /// <summary>How the code is isolated: <c>None</c>, <c>Bubblewrap</c>, <c>Podman</c> or <c>Docker</c>. Default <c>None</c>.</summary>
     public CodeLauncher Launcher { get; set; }
 
-    /// <summary>The environments that tasks can choose, by name. Unless it is listed, <c>default</c> uses the programs on the silo's <c>PATH</c>.</summary>
+    /// <summary>The environments that tasks can choose, by name. If you do not define the environment <c>default</c>, it uses the programs on the silo's <c>PATH</c>.</summary>
     public IDictionary<string, CodeEnvironmentOptions> Environments { get; set; } =
         new Dictionary<string, CodeEnvironmentOptions>();
 
@@ -58,8 +58,8 @@ public sealed class CodeOptions
     public int MaxFiles { get; set; } = 2_000;
 
     /// <summary>
-    /// Maximum bytes of an attempt's standard output and error that are kept in full. If the output exceeds the limit, only the last part
-    /// of the excess is kept. Default 16 MiB.
+    /// Maximum bytes of an attempt's standard output and error that are kept in full. If the output is longer, its beginning and end
+    /// are kept and the middle is dropped. Default 16 MiB.
     /// </summary>
     [Range(1_024, 1 << 30)]
     public int MaxLogBytes { get; set; } = 16 << 20;

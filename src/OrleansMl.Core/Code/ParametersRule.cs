@@ -38,7 +38,7 @@ internal sealed class ParametersRule : ValueRule
                 reading.Report(
                     node,
                     path,
-                    $"expected a finite number, got {node.Kind}; put it in quotes."
+                    $"expected a finite number, got {node.Kind}; to pass the value as a string, put it in quotes."
                 );
                 return null;
             case ScalarNode { IsNull: false } scalar:

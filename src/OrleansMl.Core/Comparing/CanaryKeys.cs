@@ -31,7 +31,7 @@ public sealed record CanaryKeys
     /// <summary>How long a step waits for them.</summary>
     [Key(
         "How long each step waits for the minimum number of requests. After that, the step is evaluated on the requests received so far, even if there are none.",
-        Unset = "1d. If the model receives no requests at all, the version is promoted untested after 1d, or after 144 times 'hold' if that is shorter"
+        Unset = "1d. If the model receives no requests at all, the version is promoted untested after an idle timeout. This timeout is 144 times the value of 'hold', capped at 1d. It is never shorter than 'hold' itself"
     )]
     [Form(typeof(DurationRule))]
     public TimeSpan? MaxWait { get; init; }

@@ -9,21 +9,21 @@ namespace OrleansMl.Core.Comparing;
 public record EvaluateDocument : IUsesResources
 {
     /// <summary>The model.</summary>
-    [Key("The model: a version, an alias or latest.")]
+    [Key("The model version to evaluate, selected by number, by alias or with 'latest'.")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
 
     /// <summary>The other one.</summary>
     [Key(
-        "The model version to compare with.",
-        Unset = "the champion, or in a promotion the version that has its 'alias'; none if no version has that alias"
+        "The model version to compare with. By default, a promotion compares with the version that it would replace.",
+        Unset = "the champion, if there is one"
     )]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Against { get; init; }
 
     /// <summary>The rows.</summary>
     [Key(
-        "The dataset on which both models are evaluated. If a promotion omits this key, its rules on report metrics use the rows of the newest report.",
+        "The dataset on which both models are evaluated. A promotion can also have conditions on metrics from a model report. If you omit this key, those conditions are checked on the rows that the newest report used.",
         Unset = "the model's training dataset"
     )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]

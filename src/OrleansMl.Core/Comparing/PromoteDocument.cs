@@ -22,7 +22,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Promotion rules; null if there are none.</summary>
     [Key(
-        "Conditions on the version's training metrics, warnings and report, such as 'warnings.target_leakage == 0' or 'robustness.pgd_accuracy >= 0.5'. A missing report is computed first. Promotion requires all of these conditions to hold, in addition to the requirement in the 'if' key.",
+        "Conditions on the version's training metrics, warnings and report, such as 'warnings.target_leakage == 0' or 'robustness.pgd_accuracy >= 0.5'. If a condition needs a report that does not exist yet, the report is computed first. The version must meet all of these conditions, and must also pass the comparison set by the 'if' key.",
         Unset = "none"
     )]
     [Form(typeof(PromotionRulesRule))]
@@ -30,7 +30,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Whether the alias may only move to a newer, compatible version.</summary>
     [Key(
-        "Promote the version only if it is newer than the alias's current version and compatible with existing callers. If more than three newer versions exist, no model report is computed, so rules that need a report fail."
+        "Move the alias only to a newer version that is compatible with existing callers. With this setting, no report is computed for a candidate that is more than three versions behind the latest. Conditions that need a report then fail."
     )]
     public bool ForwardOnly { get; init; }
 

@@ -49,7 +49,7 @@ public sealed record ProbabilisticLabels
             (_, true) =>
                 $"Test metrics of '{Label}' use only the {HumanTestRows:N0} test rows that people labeled, not the {FunctionTestRows:N0} that labeling functions labeled.",
             _ =>
-                $"Test metrics of '{Label}' measure agreement with the labeling functions, not true accuracy: people labeled {HumanTestRows:N0} of the test rows, and at least {MinHumanTestRows} are needed. Label more test rows by hand.",
+                $"Test metrics of '{Label}' measure agreement with the labeling functions, not true accuracy. Measuring accuracy needs at least {MinHumanTestRows} manually labeled test rows, but people labeled {HumanTestRows:N0} of the test rows. Label more test rows by hand.",
         };
 
     /// <summary>Returns the name of a label's source column.</summary>
@@ -111,7 +111,7 @@ public sealed record ProbabilisticLabels
             .Select(labels =>
                 split == "test"
                     ? labels.TestNote
-                    : $"Metrics of '{labels.Label}' include rows that labeling functions labeled, so they do not measure true accuracy."
+                    : $"Metrics of '{labels.Label}' rely on labels from labeling functions, so the metrics do not measure true accuracy."
             )
             .OfType<string>()
             .ToList();

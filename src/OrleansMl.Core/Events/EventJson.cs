@@ -69,7 +69,7 @@ public static class EventJson
         {
             if (at.ValueKind != JsonValueKind.Object || !at.TryGetProperty(name, out at))
                 throw new InvalidInputException(
-                    $"Event '{e.Message.Id}': the property '{name}' of the path '{path}' was not found."
+                    $"Event '{e.Message.Id}': cannot read the path '{path}', because the property '{name}' was not found."
                 );
         }
         return at;

@@ -33,7 +33,7 @@ public sealed record FeatureDocument
 
     /// <summary>The aggregation.</summary>
     [Key(
-        "How a key's rows are aggregated; last is the value of the newest row.",
+        "How the rows of one entity are aggregated. The aggregation 'last' takes the value from the newest row.",
         Name = "aggregation",
         Alias = "take"
     )]
@@ -51,7 +51,7 @@ public sealed record FeatureDocument
 
     /// <summary>The distance between the end of the window and the time of the read.</summary>
     [Key(
-        "The time between the end of the window and the lookup time. Use a gap to allow for labels that arrive late.",
+        "Shifts the aggregation window into the past. With a gap of 1d, the window ends one day before the lookup time. Use a gap to allow for labels that arrive late.",
         Unset = "the view's gap"
     )]
     [Form(typeof(DurationRule))]

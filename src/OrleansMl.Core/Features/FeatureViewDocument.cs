@@ -42,7 +42,7 @@ public sealed record FeatureViewDocument : IUsesResources
     /// <summary>The table.</summary>
     [Key(
         "The source dataset. Each row holds an event or the feature values of one entity.",
-        Unset = "the source is set by topic, view or model"
+        Unset = "the source is set by 'topic', 'view' or 'model'"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public DatasetReference? Dataset { get; init; }
@@ -98,8 +98,8 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The columns that identify an event.</summary>
     [Key(
-        "Columns that distinguish events with the same entity key. A later row with the same values in these columns corrects the earlier event.",
-        Unset = "if available_at is set, an event is identified by its event time and by all text and integer columns that the view does not read"
+        "The columns that identify an event within one entity, such as an order ID. If a later row has the same values in these columns, it replaces the earlier row as a correction.",
+        Unset = "inferred if 'available_at' is set. The view then identifies an event by its time plus all otherwise unused text and integer columns"
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -111,7 +111,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The time to live.</summary>
     [Key(
-        "How long a key's features stay valid after that key's newest event, such as 60d.",
+        "How long an entity's features stay valid after its newest event, such as 60d.",
         Name = "ttl",
         Alias = "valid",
         Unset = "they never expire"
@@ -243,7 +243,7 @@ public sealed record FeatureViewDocument : IUsesResources
             if (computed && isThere)
                 reading.ReportKey(
                     key,
-                    "this key does not apply to features that are computed on demand by a model or from another view. Remove it."
+                    "this key does not apply when the view's source is a model or another view, because such features are computed on demand. Remove the key."
                 );
         }
         var twice = view
@@ -260,13 +260,13 @@ public sealed record FeatureViewDocument : IUsesResources
         if (view is { Corrections: false, EventId.Count: > 0 })
             reading.ReportKey(
                 "event_id",
-                "this setting is used only to recognize corrections, but the view has 'corrections: false'. Remove one of the two settings."
+                "this setting is used only to recognize rows that correct earlier rows, but the view has 'corrections: false'. Remove one of the two settings."
             );
         if (!view.IsStatic)
             return;
 
         const string NeedsTime =
-            "this setting needs an event time, and a view without 'time' is a static lookup table; add 'time: COLUMN', or remove the setting.";
+            "this setting needs an event time, but the view has no 'time' column and is therefore a static lookup table; add 'time: COLUMN', or remove the setting.";
         foreach (var (key, _) in TimeKeys(view).Where(key => key.IsGiven))
             reading.ReportKey(key, NeedsTime);
         foreach (var (i, feature) in view.Features.Index())

@@ -35,7 +35,7 @@ public static class FeatureViewNotes
                 Reason = "available_at_event_time",
                 Count = plan.IsAvailableAtEventTime ? file.Events : 0,
                 Text =
-                    $"Possible leakage: 'available_at' is the event time column '{plan.Time?.Name}'. An event that arrives late counts as available since its event time, so point-in-time joins add it to training rows whose predictions could not have used it. If events can arrive late, set 'available_at' to a column that records when each row arrived.",
+                    $"Possible leakage: 'available_at' is the event time column '{plan.Time?.Name}'. A late event is therefore treated as if it had arrived on time. Training rows can then include data that was not yet available at prediction time. If events can arrive late, set 'available_at' to a column that records when each row arrived.",
             },
             Rows(
                 MissingKey,
@@ -57,7 +57,7 @@ public static class FeatureViewNotes
             Rows(
                 "same_time",
                 file.SameTime ?? 0,
-                $"kept as separate events, although they may be corrections. Each has the same key and time as an earlier row, but differs in {Names(plan.Identity.Columns.Skip(1))}. If these rows are corrections, set event_id to the columns that identify an event."
+                $"kept as separate events, although they may be corrections of earlier rows. Each has the same key and time as an earlier row, but differs in {Names(plan.Identity.Columns.Skip(1))}. If these rows are corrections, set event_id to the columns that identify an event."
             ),
             Rows(
                 "duplicate_key",

@@ -67,7 +67,7 @@ public sealed partial class FlowPlan
             if (document.Triggers[i].Count != 1)
                 reading.ReportKey(
                     $"triggers[{i}]",
-                    "expected exactly one of dataset, flow, alert or topic; use a separate trigger for each."
+                    "expected exactly one of the keys 'dataset', 'flow', 'alert' or 'topic'; use a separate trigger for each."
                 );
         }
         if (document.Parameters is { IsMapping: false })

@@ -29,7 +29,7 @@ public sealed record FlowTrigger : IUsesResources
 
     /// <summary>An event of a topic.</summary>
     [Key(
-        "Start the flow for each event in this topic; steps can read it as ${event}.",
+        "Start the flow for each event in this topic; steps can read the event as ${event}.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]

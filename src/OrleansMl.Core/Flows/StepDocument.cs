@@ -21,7 +21,7 @@ public sealed record StepDocument
 
     /// <summary>Steps that have to end first, beside those whose results it names.</summary>
     [Key(
-        "Steps that must finish first, in addition to those whose results this step references.",
+        "Steps that must finish before this one starts. If this step uses another step's result, it waits for that step automatically.",
         Unset = "none"
     )]
     [Text("a step's name", 60)]

@@ -83,10 +83,10 @@ public sealed class StepValues
             throw new InvalidInputException(
                 $"'{name}': this flow run has no value for '{parts[0]}'{parts[0] switch
                 {
-                    "dataset" => "; it is only set by a dataset trigger, so write the dataset's name instead",
-                    "event" => "; it is only set by a topic trigger",
+                    "dataset" => ". This value exists only in runs started by a dataset trigger. Write the dataset's name instead",
+                    "event" => ". This value exists only in runs started by a topic trigger",
                     "item" => "; it is only available in a step with for_each",
-                    _ => "; its step was skipped or did not succeed",
+                    _ => ", because that step was skipped or did not succeed",
                 }}."
             );
         foreach (var part in parts.Skip(1))

@@ -21,16 +21,15 @@ public sealed class HistoryOptions
     public TimeSpan SamplePeriod { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Maximum number of models, of silos and of projects whose metrics are recorded. For example, a value of 1,000 allows 1,000 models,
-    /// 1,000 silos and 1,000 projects. When the limit for models is reached, a new model replaces the history of a model that has been idle
-    /// for a day. If no model has been idle for a day, the new model's metrics are not recorded. New silos and projects replace idle ones
-    /// in the same way as models do. Default 1,000.
+    /// Maximum number of models whose metrics are recorded. The same limit applies separately to silos and to projects. For example, a value of 1,000 allows 1,000 models,
+    /// 1,000 silos and 1,000 projects. At the limit, the history of a model that has been idle for a day is deleted to make room for a new model.
+    /// If none has been idle that long, the new model's metrics are not recorded. The same rule applies to silos and projects. Default 1,000.
     /// </summary>
     [Range(1, 100_000)]
     public int MaxSubjects { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum number of inputs, and of outputs, for which a model version's drift and missing values are recorded. For example, a value of
+    /// Limits how many of a model version's inputs and outputs get a history of drift and missing values. For example, a value of
     /// 200 records the first 200 inputs and the first 200 outputs. Default 200.
     /// </summary>
     [Range(1, 10_000)]

@@ -99,6 +99,6 @@ public sealed class LabelClasses
 
     private InvalidInputException NotAClass(DatasetColumn column, string text) =>
         new(
-            $"'{column.Name}' has the value '{(text.Length > MaxShown ? $"{text[..MaxShown]}..." : text)}', which is not a class: expected one of {string.Join(", ", Names.Take(20))}{(_acceptsIndexes ? $", or a class index from 0 to {Names.Count - 1}" : "")}. Correct the value, or add it to classes."
+            $"'{column.Name}' has the value '{(text.Length > MaxShown ? $"{text[..MaxShown]}..." : text)}', which is not a class: expected one of {string.Join(", ", Names.Take(20))}{(_acceptsIndexes ? $", or a class index from 0 to {Names.Count - 1}" : "")}. Correct the value, or add it to the 'classes' list."
         );
 }

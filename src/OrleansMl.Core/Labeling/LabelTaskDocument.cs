@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Labeling;
 public record LabelTaskDocument : IUsesResources
 {
     /// <summary>The labeling.</summary>
-    [Key("The labeling.")]
+    [Key("The labeling definition to use.")]
     [Text(
         "a labeling: name or name@version",
         DocumentTexts.ReferenceLength,

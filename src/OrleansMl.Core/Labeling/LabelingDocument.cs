@@ -41,8 +41,8 @@ public sealed record LabelingDocument
 
     /// <summary>The row key.</summary>
     [Key(
-        "The columns that identify a row, so that its manual label applies in later dataset versions.",
-        Unset = "all columns except known labels and votes"
+        "The columns that identify a row. They let a manual label follow its row into later versions of the dataset.",
+        Unset = "all columns except those that hold labels or votes"
     )]
     [Count(1, 100)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -50,7 +50,7 @@ public sealed record LabelingDocument
 
     /// <summary>The default text column.</summary>
     [Key(
-        "The column that keywords and regular expressions search.",
+        "The text column in which labeling functions look for keywords and regular expressions.",
         Unset = "the only text column"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -66,14 +66,14 @@ public sealed record LabelingDocument
 
     /// <summary>The label model.</summary>
     [Key(
-        "The label model that combines the votes; auto chooses by cross-validation on the labels from people."
+        "The label model that combines the votes. With 'auto', the label model is chosen by cross-validation on the manually labeled rows."
     )]
     [Words("auto", "majority", "generative", "weighted")]
     public string LabelModel { get; init; } = "auto";
 
     /// <summary>The treatment of rows without a label.</summary>
     [Key(
-        "What happens to rows with neither a vote nor a label from people: drop leaves them out, keep leaves their label empty, and prior gives them the label model's probabilities for a row without votes. The value auto acts as prior if people have labeled at least 30 rows outside the test split, in two or more classes. Otherwise it acts as drop."
+        "What to do with rows that no function voted on and no person labeled. With 'drop', they are left out. With 'keep', they get an empty label. With 'prior', they get the class probabilities that the label model predicts when all functions abstain. The value 'auto' chooses 'prior' if there are enough manual labels, and 'drop' otherwise. Enough means at least 30 labeled rows outside the test split, covering two or more classes."
     )]
     public UnlabeledRows Unlabeled { get; init; }
 
@@ -132,7 +132,7 @@ public sealed record LabelingDocument
         if (labeling.KnownLabels is { } known && labeling.Key?.Contains(known) == true)
             reading.ReportKey(
                 "key",
-                $"'{known}' holds the known labels, so it cannot identify a row. Use other columns."
+                $"column '{known}' contains the labels, so it cannot also be part of the row key. Choose other key columns."
             );
 
         foreach (var (i, function) in labeling.Functions.Index())

@@ -21,7 +21,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>The name.</summary>
     [Key(
-        "The function's name. Required, except with columns or use.",
+        "The function's name. A name is required unless you set the key 'columns' or 'use'.",
         Unset = "the name of the column or shared function"
     )]
     [Text("1 to 100 letters, digits, '_', '.' and '-'", 100, NamePattern)]
@@ -58,22 +58,22 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>The text column; for a function made from <see cref="Columns"/>, its column of votes.</summary>
     [Key(
-        "For keywords and regex: the text column to search.",
+        "The text column in which to look for the keywords or the regular expression.",
         Unset = "the labeling's text column"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Column { get; init; }
 
     /// <summary>Whether case matters.</summary>
-    [Key("For keywords and regex: whether upper and lower case differ.", Unset = "false")]
+    [Key("Whether keywords and regular expressions are case-sensitive.", Unset = "false")]
     public bool? CaseSensitive { get; init; }
 
     /// <summary>Whether keywords match only complete words.</summary>
-    [Key("For keywords: whether a match must not be part of a longer word.", Unset = "true")]
+    [Key("Whether keywords match only whole words.", Unset = "true")]
     public bool? WholeWords { get; init; }
 
     /// <summary>The time limit of a regular expression.</summary>
-    [Key("For regex: the time limit for matching 1,000 rows, at most 1m.", Unset = "5s")]
+    [Key("How long the regular expression may run per 1,000 rows. The maximum is 1m (one minute).", Unset = "5s")]
     [Form(typeof(DurationRule))]
     public TimeSpan? Timeout { get; init; }
 
@@ -88,7 +88,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>The least probability.</summary>
     [Key(
-        "For model: the probability below which the function abstains.",
+        "The minimum predicted probability that a 'model' function needs to vote. Below it, the function abstains.",
         Unset = "the model's own decision is used"
     )]
     [Range(0, 1)]
@@ -96,8 +96,8 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>The model's class.</summary>
     [Key(
-        "For model: the function votes for the class in 'vote' when the model predicts this class.",
-        Unset = "the same as vote"
+        "The prediction that makes a 'model' function vote. When the model predicts this class, the function casts the vote set in 'vote'.",
+        Unset = "the same as 'vote'"
     )]
     [Form(typeof(ScalarTextRule), "a class name")]
     public string? Predicts { get; init; }
@@ -112,13 +112,13 @@ public sealed record LabelingFunctionDocument
     public IReadOnlyList<string>? Columns { get; init; }
 
     /// <summary>The value that abstains.</summary>
-    [Key("For columns: the value that means no vote. An empty cell always abstains.", Unset = "-1")]
+    [Key("The value that marks an abstention in the vote columns listed under 'columns'. An empty cell always counts as an abstention.", Unset = "-1")]
     [Form(typeof(ScalarTextRule), "a value")]
     public string? Abstain { get; init; }
 
     /// <summary>Shared functions.</summary>
     [Key(
-        "Includes functions from another labeling. Write LABELING to include all of its functions, or LABELING:FUNCTION or LABELING:FUNCTION@VERSION to include one. The version is fixed when you save.",
+        "Reuses functions from another labeling definition. Write LABELING to include all of its functions, or LABELING:FUNCTION or LABELING:FUNCTION@VERSION to include one. Each function's version is pinned when you save your definition.",
         Unset = "none"
     )]
     [Text(

@@ -20,7 +20,7 @@ internal static class LabelingFunctionRules
             reading.ReportKey(
                 path,
                 kinds.LastOrDefault("name"),
-                $"expected exactly one of sql, keywords, regex, lookup, model, columns and use, got {(kinds.Count == 0 ? "none" : string.Join(" and ", kinds))}."
+                $"expected exactly one of the keys 'sql', 'keywords', 'regex', 'lookup', 'model', 'columns' and 'use', got {(kinds.Count == 0 ? "none" : string.Join(" and ", kinds))}."
             );
             return;
         }
@@ -31,7 +31,7 @@ internal static class LabelingFunctionRules
                 reading.ReportKey(
                     path,
                     key,
-                    $"this key applies only to {string.Join(", ", allowed)}, not to {kind}. Remove it."
+                    $"this key applies only to functions of type {string.Join(", ", allowed)}, but this function has type '{kind}'. Remove the key."
                 );
         }
 
@@ -91,15 +91,15 @@ internal static class LabelingFunctionRules
         if (function is { Vote: not null, Lookup.Value: not null })
             yield return (
                 "vote",
-                "the class is taken from lookup.value. Remove one of the two keys."
+                "'vote' and 'lookup.value' both set the class to vote for. Remove one of the two keys."
             );
         if (function.Abstain is { } abstain && classes.Contains(abstain))
-            yield return ("abstain", $"'{abstain}' is a class, so it cannot also mean no vote.");
+            yield return ("abstain", $"'{abstain}' is a class name, so it cannot also be the value that marks an abstention.");
 
         if (function.Lookup is { Match: { } match } lookup && match.Count != lookup.Keys.Count)
             yield return (
                 "lookup",
-                $"expected as many columns in match as in keys ({lookup.Keys.Count}), got {match.Count}."
+                $"'match' and 'keys' must list the same number of columns: expected {lookup.Keys.Count}, got {match.Count}."
             );
         if (function.Keywords?.Any(string.IsNullOrWhiteSpace) == true)
             yield return ("keywords", "a keyword consists only of spaces. Remove it.");

@@ -8,18 +8,18 @@ namespace OrleansMl.Core.Labeling;
 public sealed record LookupDocument
 {
     /// <summary>The table.</summary>
-    [Key("The dataset to look the row up in.")]
+    [Key("The dataset that serves as the lookup table.")]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>The row's columns.</summary>
-    [Key("The row's columns whose values are looked up. Values must be equal, including case.")]
+    [Key("The columns to use as the lookup key, taken from the row that is being labeled. Matching is exact and case-sensitive.")]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public required IReadOnlyList<string> Keys { get; init; }
 
     /// <summary>The table's columns.</summary>
-    [Key("The corresponding columns of the lookup dataset.", Unset = "the same names as keys")]
+    [Key("The columns of the lookup dataset that are compared with the 'keys' columns.", Unset = "the same names as in 'keys'")]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string>? Match { get; init; }

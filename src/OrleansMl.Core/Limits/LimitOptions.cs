@@ -21,12 +21,11 @@ public sealed class LimitOptions : ICheckedOptions
     public double RenewSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds after which a silo's share of a limit expires unless the silo renews it. A silo gives up a share that it has not used for
-    /// the same number of seconds. If a silo cannot renew its share before it expires, the silo rejects the affected caller's requests with
+    /// Seconds after which a silo's share of a limit expires unless the silo renews it. A silo also releases its share if it has not used it for this long. If a silo cannot renew its share before it expires, the silo rejects the affected caller's requests with
     /// HTTP 503. The share of a failed silo becomes available to other silos when it expires. The value must be from 1 to 300, and at least
     /// three times <c>Limits:RenewSeconds</c>.
     /// </summary>
-    /// <value>The default is 10: longer than a failover.</value>
+    /// <value>The default is 10, which is longer than a failover takes.</value>
     [Range(1, 300)]
     public double LeaseSeconds { get; set; } = 10;
 
@@ -89,16 +88,16 @@ public sealed class LimitOptions : ICheckedOptions
     public long DefaultRequestsPerMonth { get; set; }
 
     /// <summary>
-    /// Requests per second that one IP address may send to each silo without a valid key. An address may use up to ten seconds of its
-    /// allowance in one burst. The limit protects against key guessing and log flooding. 0 means no limit.
+    /// Requests per second that one IP address may send to each silo without a valid key. Short bursts are allowed: at 20 per second,
+    /// an address may send 200 requests at once. The limit protects against key guessing and log flooding. 0 means no limit.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(0, 1e6)]
     public double AnonymousRequestsPerSecond { get; set; } = 20;
 
     /// <summary>
-    /// Whether <c>Limits:AnonymousRequestsPerSecond</c> and the per-device and per-network rate limits of federated learning also apply to
-    /// loopback callers. Enable this option if a proxy runs on the same machine, because all proxied requests then arrive from a loopback
+    /// Whether requests from loopback addresses are rate-limited too. This option affects <c>Limits:AnonymousRequestsPerSecond</c>
+    /// and, in federated learning, the limits per device and per network. Enable this option if a proxy runs on the same machine, because all proxied requests then arrive from a loopback
     /// address.
     /// </summary>
     /// <value>The default is false.</value>
@@ -113,9 +112,9 @@ public sealed class LimitOptions : ICheckedOptions
     public int MaxAddresses { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum number of JWT-authenticated callers for whom a silo tracks the default rate limits and quotas individually. Each tracked
-    /// caller uses about 500 bytes of memory until the silo stops. Callers beyond this number share one set of limits with the other
-    /// untracked callers of the same token issuer. The value must be from 100 to 1,000,000.
+    /// Maximum number of JWT callers that a silo tracks individually when it enforces the default rate limits and quotas. Each tracked
+    /// caller uses about 500 bytes of memory until the silo stops. Callers beyond this number are grouped by token issuer,
+    /// and each group shares one set of limits. The value must be from 100 to 1,000,000.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(100, 1_000_000)]

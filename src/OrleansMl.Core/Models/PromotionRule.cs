@@ -221,7 +221,7 @@ public sealed class PromotionRule
                 var instead =
                     $"{(metric.OfChampion ? "champion." : "")}performance.{metric.Metric}";
                 Findings.Add(
-                    $"{who} has no metric {name.Text}, because this name means a metric from training in the cluster and the version has none (it was imported, for example). Create a report on hold-out rows with 'oml model report MODEL@VERSION --data DATASET', then write {instead} in the rule"
+                    $"{who} has no metric {name.Text}. This name refers to a training metric, but the version has no training metrics, for example because it was imported. Create a report on hold-out rows with 'oml model report MODEL@VERSION --data DATASET', then write {instead} in the rule"
                 );
                 return (null, "");
             }

@@ -27,9 +27,9 @@ public static class PublicColumns
         if ((declared.Min ?? declared.Max) is not null && !(declared.Min < declared.Max))
             return $"expected a min that is less than max, got min {declared.Min} and max {declared.Max}.";
         if (declared.Min is null && (declared.Mean ?? declared.Std) is not null)
-            return "mean and std require min and max.";
+            return "to set 'mean' or 'std', you must also set 'min' and 'max'.";
         if (declared.Min < -1e18 || declared.Max > 1e18 || declared.Std is <= 0 or > 1e18)
-            return "expected a range within ±1e18, and a std above 0 and at most 1e18.";
+            return "expected 'min' and 'max' within ±1e18. If you set 'std', it must be above 0 and at most 1e18.";
         if (declared.Mean < declared.Min || declared.Mean > declared.Max)
             return $"expected a mean between min and max, got {declared.Mean}.";
         if ((declared.From ?? declared.To) is not null && GetDates(declared) is null)
@@ -85,7 +85,7 @@ public static class PublicColumns
     private static string? FindMismatch(DatasetColumn column, PublicColumn declared) =>
         column.Kind switch
         {
-            ColumnKind.Boolean => "a boolean column needs no declaration; remove it.",
+            ColumnKind.Boolean => "a boolean column needs no declaration; remove its entry from the privacy policy.",
             ColumnKind.Date when declared is not { Min: null, Values.Count: 0 } =>
                 "a date column accepts only the keys 'from' and 'to'.",
             not ColumnKind.Date when declared.From is not null =>
@@ -94,13 +94,13 @@ public static class PublicColumns
                 "a text column accepts only the key 'values'.",
             ColumnKind.Integer
                 when declared.Values.FirstOrDefault(value => !IsInteger(value)) is { } other =>
-                $"the column holds integers, but the value '{other}' is not one.",
+                $"the column holds integers, but the value '{other}' is not an integer.",
             ColumnKind.Number
             or ColumnKind.Vector
             or ColumnKind.Image when declared.Values.Count > 0 =>
                 "'values' applies only to text and integer columns. Use 'min' and 'max'.",
             ColumnKind.Image when declared.Min < 0 || declared.Max > 1 =>
-                "pixel values are declared on a scale of 0 to 1.",
+                "pixel values are declared on a scale of 0 to 1, so 'min' and 'max' must be in that range.",
             _ => null,
         };
 

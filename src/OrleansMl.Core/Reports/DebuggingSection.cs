@@ -142,7 +142,7 @@ public sealed class DebuggingSection : IReportSection
                 Name = "learning_curves",
                 Title = "Learning curves",
                 Description =
-                    "A validation loss that rises while the training loss falls shows overfitting.",
+                    "If the validation loss rises while the training loss falls, the model is overfitting.",
                 Kind = ChartKind.Line,
                 XLabel = "step",
                 YLabel = "loss",

@@ -15,7 +15,7 @@ public sealed record ReportDocument : IUsesResources
     internal const int MaxGroups = 20;
 
     /// <summary>The model.</summary>
-    [Key("The model: a version, an alias or latest.")]
+    [Key("The model version to report on, selected by number, by alias or with 'latest'.")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }
 
@@ -33,7 +33,7 @@ public sealed record ReportDocument : IUsesResources
     /// <summary>The split.</summary>
     [Key(
         "The split to evaluate on. The value 'all' selects every row.",
-        Unset = "the held-out rows of the training dataset, or all rows of another dataset"
+        Unset = "the held-out rows if the model was trained on the dataset, otherwise all rows"
     )]
     [Words("test", "validation", "train", "all")]
     public string? Split { get; init; }
@@ -68,7 +68,7 @@ public sealed record ReportDocument : IUsesResources
     public int AttackSteps { get; init; } = 20;
 
     /// <summary>The predictions per row that a query attack may use.</summary>
-    [Key("The number of predictions per row that a query attack may use.")]
+    [Key("How many times a black-box attack may query the model for each attacked row.")]
     [Range(10, 10_000)]
     public int AttackQueries { get; init; } = 100;
 
@@ -82,7 +82,7 @@ public sealed record ReportDocument : IUsesResources
 
     /// <summary>The class that attributions explain.</summary>
     [Key(
-        "The class that SHAP values, partial dependence and integrated gradients explain.",
+        "The class to explain with SHAP values, partial dependence and integrated gradients.",
         Unset = "the positive class, or each row's most probable class"
     )]
     [Text("a class label", 256)]
@@ -103,7 +103,7 @@ public sealed record ReportDocument : IUsesResources
 
     /// <summary>The inspected units.</summary>
     [Key(
-        "The units or channels of that layer to show, counted from 0.",
+        "The units or channels of the inspected layer to show, counted from 0.",
         Unset = "the five that vary most"
     )]
     [Range(0, int.MaxValue)]

@@ -61,8 +61,8 @@ public static class ScheduleChecks
         if (times.SmallestGap(now) is not { } gap)
             yield break;
         if (gap < minInterval)
-            yield return $"cron: expected firings at least {minInterval} apart, got {gap}.";
+            yield return $"cron: expected scheduled runs to be at least {minInterval} apart, got {gap}.";
         if (spec.Jitter >= gap)
-            yield return $"jitter_seconds: expected less than the shortest interval between firings ({gap.TotalSeconds}), got {spec.Jitter.TotalSeconds}.";
+            yield return $"jitter_seconds: expected less than the shortest interval between scheduled runs ({gap.TotalSeconds}), got {spec.Jitter.TotalSeconds}.";
     }
 }

@@ -24,7 +24,7 @@ public sealed record ScoringDocument
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>Its rows to score; null: all.</summary>
-    [Key("The split to evaluate.", Unset = "all rows")]
+    [Key("The split to score.", Unset = "all rows")]
     [Words("train", "validation", "test")]
     public string? Split { get; init; }
 

@@ -30,7 +30,7 @@ public sealed record ScreeningDocument : IUsesResources
 
     /// <summary>The lowest score that is flagged.</summary>
     [Key(
-        "Flag the rows with at least this score.",
+        "Flag a row as suspect when its score reaches this threshold.",
         Unset = "the lowest score at which an estimated two thirds of the flagged rows are mislabeled"
     )]
     [Range(0, 1, Above = true)]
@@ -38,7 +38,7 @@ public sealed record ScreeningDocument : IUsesResources
 
     /// <summary>The dataset that receives the remaining rows.</summary>
     [Key(
-        "Save the data under this dataset name, without poisoned rows and without the flagged rows of the training split.",
+        "Save a cleaned copy of the dataset under this name. The copy omits poisoned rows and the training rows that are flagged as mislabeled.",
         Unset = "nothing is saved"
     )]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]

@@ -24,7 +24,7 @@ public static class ScreeningNotes
                 $"{Plurals.Count(plan.Dataset.Rows - labels.Length, "row has no label and was", "rows have no label and were")} not ranked."
             );
         if (!model.Inputs.Any(input => input.Transform is ImageTransform))
-            notes.Add("Backdoors were not searched for, because the search covers only images.");
+            notes.Add("The backdoor check was skipped, because it works only on images.");
 
         if (!ranking.HasSignal)
             notes.Add(
@@ -35,11 +35,11 @@ public static class ScreeningNotes
             || ranking.Accuracy < 0.87 && model.Heads[0].Classes.Count == 2
         )
             notes.Add(
-                "The classes overlap, so many wrong labels cannot be distinguished from hard cases. Use the ranking to order a review, and do not rely on the flags."
+                "The classes overlap, so many wrong labels cannot be distinguished from hard cases. Use the ranking to decide which rows to review first, and do not rely on the flags."
             );
         if (ranking.Accuracy > 0.999 && model.Inputs.Count > 1)
             notes.Add(
-                "The inputs determine the labels almost perfectly. If a column is a copy of the label, it hides every error; exclude it."
+                "The inputs determine the labels almost perfectly. If a column is a copy of the label, no wrong label can be detected, so exclude that column."
             );
 
         var doubtful = ranking.Rows.Count(row =>

@@ -48,7 +48,7 @@ internal static class Finalists
                 .. chosen
                     .Where(trial => !trial.IsDone)
                     .Select(trial =>
-                        $"Trial {trial.Number} ({trial.Space}) was chosen although it was scored on only {trial.Folds} of {state.Folds} folds, so its trial score is less certain. Increase the budget to compare it on all folds."
+                        $"Trial {trial.Number} ({trial.Space}) was chosen although it was scored on only {trial.Folds} of {state.Folds} folds, so its trial score is less certain. Increase the time budget so that the trial can be scored on all folds."
                     ),
             ],
         };

@@ -94,9 +94,9 @@ public sealed class Leaderboard
             var shared = scored > State.Folds ? "Some of these" : "These";
             var advice =
                 scored == 1
-                    ? " One fold gives a noisy score; to score all folds, remove 'tried' from the selected configuration and train it."
+                    ? " One fold gives a noisy score. The key 'tried' in the selected configuration limits how many folds are scored. To score all folds, remove that key and train again."
                     : "";
-            return $"{version} was scored on {scored} of {folds.Folds} cross-validation folds{rows}. {shared} rows also selected the model, so its scores are optimistic.{advice}";
+            return $"{version} was scored on {scored} of {folds.Folds} cross-validation folds{rows}. {shared} rows were also used to select the model, so its scores are optimistic.{advice}";
         }
     }
 

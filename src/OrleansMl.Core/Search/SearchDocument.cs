@@ -16,7 +16,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>What is trained, with what is tried.</summary>
     [Key(
-        "A training configuration in which any value may be a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set dataset and targets.",
+        "The training configuration to tune. To tune a setting, give it a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set 'dataset' and 'targets'.",
         Unset = "boosted trees, extra trees, linear models, kernel models and networks, with their main hyperparameters"
     )]
     [Form(typeof(SearchSpaceRule))]
@@ -46,7 +46,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The time column, without a configuration.</summary>
     [Key(
         "The time column. Each trial is validated on rows that are later than its training rows. Applies only when no training configuration is given.",
-        Unset = "the dataset's time column, otherwise a date column along which the target is autocorrelated"
+        Unset = "the dataset's time column. If there is none, the search looks for a date column where nearby dates have similar target values"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
@@ -96,7 +96,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The positive class, without a configuration.</summary>
     [Key(
         "The positive class when the target is a category with two classes. Applies only when no training configuration is given.",
-        Unset = "the class named true, yes or 1 if there is one; otherwise the rarer class"
+        Unset = "the class named 'true', 'yes' or '1' if there is one; otherwise the rarer class"
     )]
     [Text("a label", 1_000)]
     public string? PositiveClass { get; init; }
@@ -125,7 +125,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). If this key is omitted and the table has fewer than 5,000 rows, a trial is pruned as soon as an earlier trial is clearly better on the same folds.",
+        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). By default, tables with fewer than 5,000 rows use a different rule. That rule prunes a trial as soon as it is clearly worse than an earlier trial on the same folds.",
         Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }

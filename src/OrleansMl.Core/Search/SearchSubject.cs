@@ -91,7 +91,7 @@ public static class SearchSubject
         plan
             .Heads.Where(head => head is { IntegerClasses: true, Classes.Count: > 2 })
             .Select(head =>
-                $"The target '{head.Column}' has only {head.Classes.Count} distinct integers, so the search treats them as classes. For regression, optimize the metric {MetricNames.Prefix(head.Name, plan.Heads.Count)}{MetricNames.RootMeanSquaredError}."
+                $"The target '{head.Column}' has only {head.Classes.Count} distinct integers, so the search treats them as classes. To get a regression model instead, optimize the metric {MetricNames.Prefix(head.Name, plan.Heads.Count)}{MetricNames.RootMeanSquaredError}."
             );
 
     /// <summary>What is tried.</summary>

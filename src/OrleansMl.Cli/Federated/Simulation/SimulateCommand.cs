@@ -16,7 +16,7 @@ internal static class SimulateCommand
     {
         var command = new Command(
             "simulate",
-            "Run a federated job with simulated devices that use the device protocol. Exit with 1 unless the job succeeds."
+            "Run a federated job with simulated devices, which use the same protocol as real devices. Exit with code 1 if the job does not succeed."
         );
         var config = command.Argument<string>(
             "CONFIG",
@@ -24,11 +24,11 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file that stores the secret from which the simulated devices get their credentials. Pass the same file in a later run to simulate the same devices again. The file is created if it does not exist. By default, each run simulates new devices."
+            "A file that stores a secret. The credentials of the simulated devices are derived from this secret. Pass the same file in a later run to simulate the same devices again. The file is created if it does not exist. By default, each run simulates new devices."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",
-            "The enrolment token for new devices. Default: the OML_ENROLMENT environment variable, or else a one-hour token that is created with your API key, which needs the Operate permission. A cluster without API keys needs no token on localhost."
+            "The enrolment token for new devices. Default: the OML_ENROLMENT environment variable. If that variable is not set, the command creates a token that is valid for one hour. Creating a token requires an API key with the Operate permission. On localhost, you need a token only if the cluster uses API keys."
         );
         command.Examples(
             "oml train examples/federated-start.yaml --follow && oml fl simulate examples/simulate-fashion.yaml",
@@ -129,7 +129,7 @@ internal static class SimulateCommand
             return reordered;
 
         session.Note(
-            $"note: data.inputs names different columns than the model was trained on, so they are matched by position. The model's inputs are, in order: {string.Join(", ", names)}."
+            $"note: the column names in 'data.inputs' differ from the model's input names, so the columns are matched by position. The model's inputs are, in order: {string.Join(", ", names)}."
         );
         return examples;
     }

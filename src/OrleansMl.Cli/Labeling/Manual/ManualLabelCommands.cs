@@ -54,7 +54,7 @@ internal static class ManualLabelCommands
         var name = Name(command);
         var row = command.Argument<string>(
             "ROW",
-            "The ID of the row to label. You can pass the row's key instead if the labeling has a single key column."
+            "The ID of the row to label. If rows are identified by a single key column, you can pass the row's value in that column instead."
         );
         var label = command.Argument<string?>("CLASS", "The label.", ArgumentArity.ZeroOrOne);
         var decide = command.Option<bool>(
@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "Which part of the labeled rows to check for wrong labels, starting at 1. Each part has about 20,000 rows.",
+            "The labeled rows are checked for wrong labels in parts of about 20,000 rows. This option selects the part to check, starting at 1.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);
@@ -142,7 +142,7 @@ internal static class ManualLabelCommands
     {
         var command = new Command(
             "agreement",
-            "Measure how well people agree: Krippendorff's alpha, and Cohen's kappa per pair."
+            "Measure how well labelers agree, using Krippendorff's alpha overall and Cohen's kappa for each pair of labelers."
         );
         var name = Name(command.Examples("oml label agreement spam"));
         return command.Shows(
@@ -161,7 +161,7 @@ internal static class ManualLabelCommands
         var name = Name(command);
         var file = command.Argument<string>(
             "FILE",
-            "A CSV, Excel, JSON or Parquet file of labels. To identify the rows, the file must have either a row_id column or the labeling's key columns."
+            "A CSV, Excel, JSON or Parquet file of labels. To identify the rows, the file must have either a row_id column or the key columns named in the labeling definition."
         );
         var column = command.Option<string?>(
             "--column NAME",

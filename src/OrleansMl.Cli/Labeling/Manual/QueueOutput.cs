@@ -60,10 +60,10 @@ internal static class QueueOutput
 
         if (queue.Rows.Count > 0 && queue.Columns.Count > columns.Count)
             session.Line(
-                $"note: {columns.Count} of {queue.Columns.Count} columns are shown. --output and --json have all of them."
+                $"note: {columns.Count} of {queue.Columns.Count} columns are shown. To get all columns, use --output or --json."
             );
         if (queue.Rows.Any(row => row.Images.Count > 0))
-            session.Line("note: The console shows the images; --json has their pixels.");
+            session.Line("note: To see the images, use the web console. To get their pixel values, use --json.");
         ManualLabelText.Notes(session, queue.Notes);
     }
 

@@ -32,7 +32,7 @@ internal static class SiloConcerns
             yield return new Concern(
                 "bad",
                 "Unavailable",
-                $"Silo {name} accepts no tasks on {names}.",
+                $"Silo {name} cannot run tasks in these compute slots: {names}.",
                 href
             )
             {

@@ -84,11 +84,11 @@ internal sealed class FormPredictions(
     {
         // Every evaluation would count as a request to the pipeline's models, and in their monitoring.
         if (version.Pipeline is not null)
-            return "Pipelines are not explained here. Try one of the pipeline's models.";
+            return "This page cannot explain a pipeline's predictions. Try one of the pipeline's models instead.";
         if (Explanation.FindOutput(version.Signature) is null)
             return "The model has no floating-point output to explain.";
         return version.Signature.Inputs.Any(input => !input.Optional && input.Shape.Count == 0)
-            ? "The model's inputs have no row dimension."
+            ? "The prediction cannot be explained, because one of the model's inputs has no batch dimension."
             : null;
     }
 

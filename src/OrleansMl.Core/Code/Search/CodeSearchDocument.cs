@@ -10,7 +10,7 @@ public sealed record CodeSearchDocument : IUsesResources
 {
     /// <summary>The script to search over.</summary>
     [Key(
-        "A script task in which any parameter may be a range such as { from: 0.001, to: 0.1, scale: log } or a list of options such as { choices: [...] }. Set either script or notebook.",
+        "The script task that each trial runs. To tune a parameter, give it a range such as { from: 0.001, to: 0.1, scale: log } or a list of options such as { choices: [...] }. Set either 'script' or 'notebook'.",
         Unset = "none"
     )]
     [Form(typeof(CodeSpaceRule), typeof(ScriptDocument), "script")]
@@ -18,7 +18,7 @@ public sealed record CodeSearchDocument : IUsesResources
 
     /// <summary>The notebook to search over.</summary>
     [Key(
-        "A notebook task in which any parameter may be a range or a list of options.",
+        "The notebook task that each trial runs. To tune a parameter, give it a range or a list of options.",
         Unset = "none"
     )]
     [Form(typeof(CodeSpaceRule), typeof(NotebookDocument), "notebook")]
@@ -59,7 +59,7 @@ public sealed record CodeSearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Stop a trial whose best value so far is worse than the median of the completed trials at the same step. The code must log the metric with steps."
+        "Stop a trial whose best value so far is worse than the median of the completed trials at the same step. The code must pass a step number each time it logs the metric."
     )]
     public bool Pruning { get; init; } = true;
 

@@ -87,7 +87,7 @@ public static class PersonalDataChecks
         if (action is PersonalDataAction.Keep)
             return null;
         if (name == splits.Time || name == splits.Column)
-            return "the splits are based on its values. Split by another column, or keep this one.";
+            return "the splits are based on its values. Split by another column, or store this column unchanged.";
         if (action is PersonalDataAction.Drop)
             return name == splits.Group || name == splits.StratifyBy
                 ? "the splits are based on its values. Pseudonymize it instead."
@@ -96,7 +96,7 @@ public static class PersonalDataChecks
         var kind = request.ColumnKinds.GetValueOrDefault(name, column.Kind);
         return kind is ColumnKind.Text
             ? null
-            : $"expected a column that can be read as text, got the kind {kind}. Drop the column, or do not set its kind.";
+            : $"expected a column that can be read as text, got the kind {kind}. Drop the column, or import it without overriding its kind.";
     }
 
     private static PersonalDataAction? ActionOf(

@@ -35,7 +35,7 @@ public static class PersonalDataNotes
 
         if (byAction.Contains(null))
             notes.Add(
-                $"warning: possible personal data in {List(byAction[null])} was stored unchanged. Import again with --personal-data pseudonymize or --personal-data drop, or accept a column with --keep COLUMN"
+                $"warning: possible personal data in {List(byAction[null])} was stored unchanged. Import again with --personal-data pseudonymize or --personal-data drop. To keep a column without this warning, pass --keep COLUMN"
             );
         return notes;
     }

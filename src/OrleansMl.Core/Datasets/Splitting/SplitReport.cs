@@ -64,7 +64,7 @@ public sealed class SplitReport(SplitPolicy policy, IReadOnlyList<DatasetColumn>
         var firstHeldOut = Math.Min(_first[DatasetSplits.Validation], _first[DatasetSplits.Test]);
         if (policy.Group is not null && _last[DatasetSplits.Train] > firstHeldOut)
             notes.Add(
-                $"warning: the splits overlap in time, because all rows with the same '{policy.Group}' go to the split of that group's earliest row. Scores therefore measure performance on new groups, not on future rows. To evaluate forecasts for existing groups, import with the time column and without the group column."
+                $"warning: the splits overlap in time. Rows with the same '{policy.Group}' form a group, and the whole group goes to the same split as its earliest row. Scores therefore measure performance on new groups, not on future rows. To evaluate forecasts for existing groups, import with the time column and without the group column."
             );
 
         foreach (

@@ -27,12 +27,12 @@ internal static class ClusterRules
         if (model.Personal.Count > 0)
             yield return new(
                 "model.personal",
-                "personal parameters cannot be combined with model.clusters, because they would be valid only for the model that the device trained last; remove one of the two settings."
+                "personal parameters cannot be combined with model.clusters. A device can switch between the cluster models, but its personal parameters fit only the model that it trained last. Remove one of the two settings."
             );
         if (spec.Strategy.Type is Scaffold.Type or FedNova.Type or QFedAvg.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"model.clusters cannot be combined with {spec.Strategy.Type}. Each of the {model.Clusters} models is updated with the example-weighted mean of its devices' updates, but {spec.Strategy.Type} does not use example-weighted averaging. Choose a mean-based strategy such as fedavg, or remove model.clusters."
+                $"model.clusters cannot be combined with {spec.Strategy.Type}. Each of the {model.Clusters} models averages the updates from its devices, weighted by their number of examples. The strategy {spec.Strategy.Type} combines updates differently. Choose a mean-based strategy such as fedavg, or remove model.clusters."
             );
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
@@ -47,12 +47,12 @@ internal static class ClusterRules
         if (screening.MinCosine > -1)
             yield return new(
                 "screening.min_cosine",
-                "cannot be combined with model.clusters, because each update changes only one model, while this check compares it with the previous round's change to all models. Remove one of the two settings."
+                "cannot be combined with model.clusters. This check compares a device's update with how all the models changed in the previous round. That comparison does not work, because a device updates only one model. Remove one of the two settings."
             );
         if (screening.MaxLossRatio > 0)
             yield return new(
                 "screening.max_loss_ratio",
-                "cannot be combined with model.clusters, because this check measures the loss on data from all clusters, while an update is trained for only one cluster; remove one of the two settings."
+                "cannot be combined with model.clusters. This check measures the loss on data from all clusters, but a device trains the model of only one cluster. Remove one of the two settings."
             );
     }
 }

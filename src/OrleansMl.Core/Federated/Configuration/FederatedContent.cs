@@ -50,13 +50,13 @@ internal sealed record FederatedContent
     public required StoppingSpec Stop { get; init; }
 
     [Key(
-        "The conditions for moving an alias to a model version that this job registers.",
+        "When to promote a model version from this job by pointing an alias at it.",
         Unset = "never"
     )]
     public PromotionContent? Promotion { get; init; }
 
     [Key(
-        "Controls how accepted updates are persisted: in batches of concurrent updates, one at a time, or at the end of the round."
+        "How the devices' accepted updates are saved. With 'group', updates that arrive together are saved in one transaction. With 'each', every update is saved separately. With 'memory', updates stay in memory until the round ends."
     )]
     public UpdateDurability Durability { get; init; } = UpdateDurability.Group;
 

@@ -93,8 +93,8 @@ public sealed record FederatedDocument : IUsesResources
                 "model",
                 start is null ? "start" : "config",
                 start is null
-                    ? "expected a model version to start from, or a training configuration under config, got neither."
-                    : "model.start already provides the initial weights; remove either start or config."
+                    ? "expected a model version to start from, or a training configuration under 'config', got neither."
+                    : "model.start already provides the initial weights; remove either 'start' or 'config'."
             );
         var spec = SpecOf(content, text, start?.Model ?? made?.Model ?? "", reading);
         var dataset = content.Evaluation?.Dataset;

@@ -30,15 +30,15 @@ public static class FederatedNotes
 
         // The accountant cannot know how many of the eligible devices would respond.
         if (job.LastRound?.Round - job.SucceededRounds is int failed and > 0)
-            return $"{failed:N0} of the job's rounds failed. If sampled devices did not respond, the reported ε may be too low. Lower cohort.quorum, or use selection: sample.";
+            return $"{failed:N0} of the job's rounds failed. If sampled devices did not respond, the reported ε may be too low. Lower cohort.quorum, or set 'selection: sample'.";
 
         const string Cost =
-            "The reported ε includes the extra privacy cost, so the job may stop early. Lower cohort.quorum.";
+            "Resampling a cohort costs extra privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum.";
         if (job.ResampledCohorts == 0)
             return
                 job.Privacy is { } spent
                 && spent.Charges.Sum(c => c.UnamplifiedProbability * c.Rounds) > spent.Delta
-                ? $"The quorum is close to the expected cohort size. {Cost}"
+                ? $"The quorum is close to the expected cohort size, so a sampled cohort may be too small and need resampling. {Cost}"
                 : null;
 
         var cohorts =
@@ -52,7 +52,7 @@ public static class FederatedNotes
     {
         var (rule, strategy) = (spec.Aggregation.Rule, spec.Strategy.Type);
         if (rule != RobustRules.Mean && (strategy is FedNova.Type or QFedAvg.Type or FedBuff.Type))
-            yield return $"The aggregation rule {rule} treats all updates equally, so the update weights of {strategy} have no effect. To use those weights, set aggregation.rule to mean.";
+            yield return $"The aggregation rule {rule} treats all updates equally, so it ignores the weights that {strategy} gives to the updates. To use those weights, set aggregation.rule to mean.";
 
         if (
             rule == TrimmedMean.Name
@@ -90,6 +90,6 @@ public static class FederatedNotes
             spec.Privacy is { Type: PrivacyKind.Central }
             && spec.Cohort is { Selection: CohortSelection.Poisson, SitOutRounds: > 0 } cohort
         )
-            yield return $"Devices that sit out are not sampled, so the average cohort has {cohort.Rate / (1 + (cohort.Rate * cohort.SitOutRounds)):0.#%} of all devices instead of {cohort.Rate:0.#%}. Keep cohort.quorum well below that size.";
+            yield return $"Devices sit out after they take part in a round, and cannot be sampled during that time. As a result, the average cohort has {cohort.Rate / (1 + (cohort.Rate * cohort.SitOutRounds)):0.#%} of all devices instead of {cohort.Rate:0.#%}. Keep cohort.quorum well below that size.";
     }
 }

@@ -117,7 +117,7 @@ public static class FederatedRules
         if (spec.Evaluation is { DevicesEvery: 0 } && !scored)
             yield return new(
                 "evaluation.dataset",
-                "the job has nothing to evaluate on: expected a central dataset, or evaluation.devices_every above 0 to evaluate on the devices."
+                "the job has nothing to evaluate on: expected a central dataset. To evaluate on the devices instead, set evaluation.devices_every above 0."
             );
         if (scored)
             yield break;
@@ -142,7 +142,7 @@ public static class FederatedRules
             else if (rule.TestsWarnings)
                 yield return new(
                     $"{section}.when[{i}]",
-                    $"'{rules[i]}': federated versions have no warnings to check, because the training data stays on the devices. Use only metrics in this condition."
+                    $"'{rules[i]}': models from a federated job have no training warnings to check, because the training data stays on the devices. Use only metrics in this condition."
                 );
             else if (section == "stop" && rule.TestsReports)
                 yield return new(

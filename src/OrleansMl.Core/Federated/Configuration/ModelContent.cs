@@ -10,7 +10,7 @@ internal sealed record ModelContent
 {
     [Key(
         "The model version that provides the initial weights. If you give an alias, it is resolved to a version when the job is submitted.",
-        Unset = "trained from the configuration in config"
+        Unset = "trained from the configuration in 'config'"
     )]
     [Text(
         "a model version: name, name@version or name@alias",
@@ -20,8 +20,8 @@ internal sealed record ModelContent
     public ModelStepReference? Start { get; init; }
 
     [Key(
-        "A training configuration whose run produces the initial version.",
-        Unset = "the version given by start"
+        "A training configuration that is run first to produce the job's initial model.",
+        Unset = "the version given by 'start'"
     )]
     [Text("a training configuration as a string", 256 << 10)]
     public string? Config { get; init; }

@@ -65,7 +65,7 @@ internal static class TrustRules
         if (spec.Durability is UpdateDurability.Memory)
             yield return new(
                 "durability",
-                "expected group or each, got memory. With secure aggregation, updates must be persisted: if a silo loses some masked updates, it cannot unmask the sum of the others."
+                "expected 'group' or 'each', got 'memory'. With secure aggregation, updates must be persisted: if a silo loses some masked updates, it cannot unmask the sum of the others."
             );
         if (spec.Privacy?.Adaptive is not null)
             yield return new(
@@ -156,7 +156,7 @@ internal static class TrustRules
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(
                 "privacy.device_epsilon",
-                "per-device privacy budgets are checked when a cohort is sampled: expected cohort.selection to be sample or poisson, got arrival."
+                "per-device privacy budgets are checked when a cohort is sampled: expected cohort.selection to be 'sample' or 'poisson', got 'arrival'."
             );
     }
 }

@@ -44,8 +44,8 @@ public sealed class DeviceOptions : ICheckedOptions
     public double IdleSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Maximum check-ins (requests for work) per second that one device may send to each silo. A device may use up to ten seconds of its
-    /// allowance in one burst. Check-ins that receive work do not count towards the limit, so that devices are not throttled when rounds
+    /// Maximum check-ins (requests for work) per second that one device may send to each silo. Short bursts are allowed: at 1 per second,
+    /// a device may send 10 check-ins at once. Check-ins that receive work do not count towards the limit, so that devices are not throttled when rounds
     /// are short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1.</value>
@@ -65,14 +65,14 @@ public sealed class DeviceOptions : ICheckedOptions
     public double MaxCheckInsPerSecond { get; set; }
 
     /// <summary>
-    /// Maximum size in bytes of a model update that a device uploads. When the silo knows the size of the model's weights, it also limits
-    /// an update to slightly more than twice the size of the weights.
+    /// Maximum size in bytes of a model update that a device uploads. If the silo knows the size of the model's weights, an update
+    /// is also limited to slightly more than twice that size.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(1, double.PositiveInfinity)]
     public long MaxUpdateBytes { get; set; } = 1L << 30;
 
-    /// <summary>Maximum partially uploaded updates that this process keeps on disk. The value must be from 1 to 100,000.</summary>
+    /// <summary>Maximum number of partially uploaded updates that this process keeps on disk. The value must be from 1 to 100,000.</summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 100_000)]
     public int MaxPartialUpdates { get; set; } = 1000;
@@ -87,7 +87,7 @@ public sealed class DeviceOptions : ICheckedOptions
     public int MaxBarred { get; set; } = 100_000;
 
     /// <summary>
-    /// Seconds between a gateway's reloads of the list of quarantined and blocked devices. The value must be from 1 to 3,600.
+    /// How often a gateway reloads the list of quarantined and blocked devices, in seconds. The value must be from 1 to 3,600.
     /// </summary>
     /// <value>The default is 30.</value>
     [Range(1, 3_600)]

@@ -41,7 +41,7 @@ public sealed record SimulationData
 
     /// <summary>The columns that go into the model; an image or a vector counts as one.</summary>
     [Key(
-        "The input columns. If they have the names of the starting model's inputs, their order does not matter. Otherwise, list them in the model's order.",
+        "The input columns. If their names match the model's input names, you can list them in any order. Otherwise, list them in the order that the model expects.",
         For = "dataset",
         Required = true
     )]

@@ -37,7 +37,7 @@ public static class SimulationDocument
             reading.ReportKey(
                 "partition",
                 "column",
-                "partitioning by column requires data of type dataset, because IDX files have no columns."
+                "partitioning by column requires a data source with 'type: dataset', because IDX files have no columns."
             );
         return spec;
     }

@@ -7,20 +7,20 @@ namespace OrleansMl.Core.Federated.Simulation;
 public sealed record SimulationSpec
 {
     /// <summary>The file with the job's configuration, beside the simulation's; null: the job runs already, see <see cref="Running"/>.</summary>
-    [Key("The configuration of the job to submit.", Unset = "the job named by running")]
+    [Key("The configuration of the job to submit.", Unset = "the job named in 'running'")]
     [Text(SimulationData.File, SimulationData.FileLength)]
     public string? Job { get; init; }
 
     /// <summary>The name of a running job to take part in.</summary>
     [Key(
         "The name of a job that is already running.",
-        Unset = "the configuration in job is submitted"
+        Unset = "the configuration in 'job' is submitted"
     )]
     [Text("a job's name", 100)]
     public string? Running { get; init; }
 
     /// <summary>The examples that are dealt out.</summary>
-    [Key("The examples.")]
+    [Key("The training examples for the simulated devices.")]
     public required SimulationData Data { get; init; }
 
     /// <summary>How they are dealt.</summary>

@@ -103,11 +103,11 @@ public static class AgreementStatistics
         if (rows == 0)
             yield return "No row has labels from two people yet. Ask a second person to label the same rows, with 'oml label next --order overlap' or the console's 'Second opinion' tab.";
         else if (alpha is null)
-            yield return "Alpha is undefined, because all labels of these rows have the same class.";
+            yield return "Krippendorff's alpha is undefined, because everyone chose the same class for all of the compared rows.";
         else if (rows < MinReliableRows)
             yield return $"Fewer than {MinReliableRows} rows have labels from two people, so these statistics are rough.";
 
         if (annotators > MaxPairedAnnotators)
-            yield return $"Pairs are listed for the {MaxPairedAnnotators} most active of {annotators} people. Alpha covers everyone.";
+            yield return $"Pairwise agreement is shown only for the {MaxPairedAnnotators} most active of {annotators} people. Krippendorff's alpha includes everyone.";
     }
 }

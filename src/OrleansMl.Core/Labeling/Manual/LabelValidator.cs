@@ -40,7 +40,7 @@ public sealed class LabelValidator(
     /// <summary>Creates the error for a row that does not exist.</summary>
     public InvalidInputException UnknownRow(string text) =>
         new(
-            $"row '{RowText.Shorten(text, MaxQuoted)}' was not found in {dataset}. Expected a row ID from 'oml label next' or an export, or the row's key ({RowText.Shorten(string.Join(", ", labeling.Key), MaxQuoted)})."
+            $"row '{RowText.Shorten(text, MaxQuoted)}' was not found in {dataset}. Expected a row ID or the row's key ({RowText.Shorten(string.Join(", ", labeling.Key), MaxQuoted)}). You can get row IDs from 'oml label next' or from an export."
         );
 
     /// <summary>Returns the edit for a change to an existing row.</summary>
@@ -62,7 +62,7 @@ public sealed class LabelValidator(
     /// <summary>Creates the error for an action that does not exist.</summary>
     public static InvalidInputException UnknownAction(string text) =>
         new(
-            $"expected the action label, skip, remove, decide or reopen, got '{RowText.Shorten(text, MaxQuoted)}'."
+            $"expected the action 'label', 'skip', 'remove', 'decide' or 'reopen', got '{RowText.Shorten(text, MaxQuoted)}'."
         );
 
     // Spreadsheets turn 'true' into 'TRUE', and an export puts an apostrophe before a class that looks like a formula.

@@ -58,18 +58,18 @@ public static class ProgressCounts
     )
     {
         if (progress.Ties > 0)
-            yield return $"Rows with tied labels: {progress.Ties}. They have no manual label until they are decided in the review queue.";
+            yield return $"Rows with tied labels: {progress.Ties}. These rows have no manual label until someone breaks the tie in the review queue.";
 
         var openTests = labels.Entries.Where(labels.Index.IsTest).Skip(progress.Test);
         if (progress.Manual > 0 && progress.Test < MinTestRows && openTests.Any())
             yield return $"Labeled test rows: {progress.Test}. Reliable test metrics need at least {MinTestRows}. To get test rows to label, choose the row order 'test' (--order test).";
 
         if (labels.Absent.Count > 0)
-            yield return $"Labeled rows that are not in {progress.Dataset}: {labels.Absent.Count}. Their labels are kept, and apply again if the rows return.";
+            yield return $"Labeled rows that are not in {progress.Dataset}: {labels.Absent.Count}. Their labels are kept, and apply again if a later dataset version contains the rows.";
 
         var removed = usedClasses.Except(labels.Classes).Order(StringComparer.Ordinal).ToList();
         if (removed.Count > 0)
-            yield return $"Some labels are not used, because the labeling no longer has their classes: {string.Join(", ", removed)}. Their rows are offered again.";
+            yield return $"Some labels are not used, because their classes were removed from the labeling definition: {string.Join(", ", removed)}. The affected rows will be suggested for labeling again.";
 
         if (annotators > MaxAnnotators)
             yield return $"The {MaxAnnotators} most active of {annotators} people are listed.";

@@ -137,11 +137,11 @@ public sealed class GradientSection : IReportSection
             _ => "the logit of the explained class",
         };
         section.AddNote(
-            $"Integrated gradients of {result.Rows.Count} rows explain {score}, with {request.Steps} Gauss-Legendre steps from a baseline. The baseline is black for images, and the mean of the background rows for other inputs. A row's attributions should add up to its score minus the baseline's score; the largest mismatch is {errors.Max():G2}."
+            $"Integrated gradients were computed for {result.Rows.Count} rows, and explain {score}. The integration takes {request.Steps} Gauss-Legendre steps from a baseline input to the actual input. For images, the baseline is a black image. For other inputs, it is the mean of the background rows. A row's attributions should add up to its score minus the baseline's score; the largest mismatch is {errors.Max():G2}."
         );
         if (relative > AcceptableError)
             section.AddNote(
-                $"The completeness error is {relative:0%}. Raise ig_steps for more accurate integrated gradients."
+                $"The attributions miss their expected sum by {relative:0%} (the completeness error). Raise ig_steps for more accurate integrated gradients."
             );
     }
 

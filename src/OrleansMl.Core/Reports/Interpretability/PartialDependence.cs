@@ -107,7 +107,7 @@ internal static class PartialDependence
             }
         );
         section.AddNote(
-            $"Partial dependence is averaged over {averaged}. It is plotted in the console and with --html, and --export writes it to partial_dependence.csv."
+            $"Partial dependence is averaged over {averaged}. To see the plots, open the web console or pass --html. Pass --export to write the values to partial_dependence.csv."
         );
     }
 

@@ -55,7 +55,7 @@ internal sealed class ShapSummary(
             {
                 Name = "shap_values",
                 Title = "SHAP values",
-                Description = $"A row's base value plus its SHAP values is {Quantity}.",
+                Description = $"In each row, the base value and the SHAP values add up to {Quantity}.",
                 Columns = ["row_number", "explained_class", "base_value", .. sample.Names],
                 Rows = [.. rows.Select(ExportRow)],
             }

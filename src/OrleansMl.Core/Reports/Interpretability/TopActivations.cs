@@ -25,7 +25,7 @@ internal sealed class TopActivations(
         var title =
             $"Rows that most activate {layer.Name} ({layer.Kind}, {activations[0].Length} units)";
         var description =
-            $"The rows with the highest activations among {rows.Count:N0} sampled rows. Rows are ranked by the layer's mean activation, and then separately for each selected unit. In a convolutional layer, a unit is a channel.";
+            $"The rows with the highest activations among {rows.Count:N0} sampled rows. The first ranking uses the mean activation of the whole layer. Each selected unit then gets its own ranking. In a convolutional layer, a unit is a channel.";
         var table = new ReportTable
         {
             Name = "top_activations",
@@ -46,7 +46,7 @@ internal sealed class TopActivations(
             ],
         };
         section.AddNote(
-            $"To inspect another layer, set layer to one of: {string.Join(", ", NetworkLayer.Of(context.Plan!).Select(each => $"{each.Name} ({each.Kind})"))}."
+            $"To inspect another layer, set 'layer' to one of: {string.Join(", ", NetworkLayer.Of(context.Plan!).Select(each => $"{each.Name} ({each.Kind})"))}."
         );
         if (images is null)
         {

@@ -72,7 +72,7 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
             && context.Run?.Progress is { Epoch: <= 1 }
         )
             section.AddNote(
-                "Training ended within its first epoch (max_steps). Training rows that it never reached count as members, so the attack may look weaker than it is."
+                "Training ended within its first epoch (max_steps). The model therefore never saw some of the training rows. The attack still counts those rows as members, so it may look weaker than it is."
             );
     }
 

@@ -69,7 +69,7 @@ public sealed class MembershipSection : IReportSection
         );
         attack.AddMetrics(section);
         section.AddNote(
-            $"The loss-threshold attack guesses that rows with a low {context.Predictions.LossName} were trained on. It compares {rows.Members.Length:N0} training rows with {rows.NonMembers.Length:N0} held-out rows; an AUC of 0.5 is guessing."
+            $"The loss-threshold attack guesses that rows with a low {context.Predictions.LossName} were trained on. It compares {rows.Members.Length:N0} training rows with {rows.NonMembers.Length:N0} held-out rows. An AUC of 0.5 is no better than random guessing."
         );
         section.AddData(
             new ReportTable
@@ -174,7 +174,7 @@ public sealed class MembershipSection : IReportSection
                 Name = "rows_at_risk",
                 Title = "Training rows most at risk",
                 Description =
-                    $"The training rows that the {attack.Title} identifies most confidently. A row's false-positive rate is the fraction of held-out rows that look at least as much like training rows.{caveat}",
+                    $"The training rows that the {attack.Title} identifies most confidently. A row's false-positive rate is the fraction of held-out rows that the attack scores at least as high as this row.{caveat}",
                 Columns = ["row_number", context.Label, "loss", "false-positive rate"],
                 Rows =
                 [
@@ -234,7 +234,7 @@ public sealed class MembershipSection : IReportSection
                 "membership_inference",
                 "The model's predictions reveal which rows it was trained on.",
                 figure,
-                $"If it must stay secret which records were in the training data, {remedy}."
+                $"If you need to hide which records were in the training data, {remedy}."
             );
     }
 }

@@ -93,7 +93,7 @@ internal static class Calibration
     private static string Advise(ScoredRows scored, bool isShifted)
     {
         if (scored.Head is { ClassWeights.Count: > 0 })
-            return "Class weights shift the probabilities; if you need real frequencies, train without them.";
+            return "Class weights shift the probabilities. If you need calibrated probabilities, train without class weights.";
 
         var confidence = scored.All.Average(row =>
             scored.Context.Predictions.ProbabilityOf(row, (int)scored.Predicted[row])

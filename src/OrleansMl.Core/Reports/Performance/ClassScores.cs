@@ -72,8 +72,8 @@ internal static class ClassScores
             $"The model never predicts {string.Join(", ", missed.Take(MaxNamedClasses).Select(c => $"'{labels[c]}'"))}{more}.",
             $"recall 0 on {missed.Sum(confusion.Actual):N0} of {confusion.Total:N0} rows",
             labels.Count == 2
-                ? $"{(missed[0] == scored.Context.PositiveClass ? "Lower" : "Raise")} the decision threshold, for example with threshold: f1 on the output."
-                : "Train with more rows of each such class, or with class weights."
+                ? $"{(missed[0] == scored.Context.PositiveClass ? "Lower" : "Raise")} the decision threshold, for example by setting 'threshold: f1' on the output feature."
+                : "Train with more rows of the classes that are never predicted, or with class weights."
         );
     }
 }

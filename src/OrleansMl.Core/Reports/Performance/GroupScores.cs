@@ -78,7 +78,7 @@ internal static class GroupScores
         );
         if (large.Count < groups.Count)
             section.AddNote(
-                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {GroupMetrics.MinRows} rows, so the worst-group and gap metrics ignore them."
+                $"{groups.Count - large.Count} of the {groups.Count} groups of '{column}' have fewer than {GroupMetrics.MinRows} rows. These small groups are ignored when finding the worst group and the gaps between groups."
             );
         if (large.Count == 0)
             return;

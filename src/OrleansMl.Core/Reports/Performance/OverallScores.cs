@@ -102,7 +102,7 @@ internal static class OverallScores
             $"{metric} {ScoredRows.Format(own)} against {ScoredRows.Format(other)} on {scored.All.Length:N0} rows",
             isAhead
                 ? "Evaluate on more rows, or add inputs that carry information about the target."
-                : "Check that the labels belong to their rows and that the inputs carry information about the target."
+                : "Check that the labels are matched to the right rows and that the inputs carry information about the target."
         );
     }
 

@@ -21,7 +21,7 @@ public sealed class PerformanceSection : IReportSection
                 "non_finite_predictions",
                 "The model returns NaN or infinity for some rows, so it cannot be scored.",
                 $"{broken:N0} of {context.Evaluated.Count:N0} rows",
-                "Check those rows for missing or extreme inputs, and impute or scale them before the model."
+                "Check those rows for missing or extreme inputs, and impute or scale those inputs before they reach the model."
             );
             return;
         }

@@ -151,7 +151,7 @@ internal static class Residuals
             "biased_predictions",
             $"The predictions are systematically too {(bias > 0 ? "low" : "high")}.",
             $"mean residual {ScoredRows.Format(bias)} with rmse {ScoredRows.Format(error)}",
-            "Check whether the target has drifted since the training rows, and retrain on recent rows."
+            "Check whether the target has drifted since the training data was collected, and retrain on recent rows."
         );
     }
 
@@ -177,7 +177,7 @@ internal static class Residuals
         section.AddFinding(
             FindingSeverity.Warning,
             "miscalibrated",
-            "The predicted quantile does not cover the intended fraction of the values.",
+            "The quantile predictions have the wrong coverage: too many or too few actual values fall below them.",
             $"{covered:0.0%} of the values are at or below the {level:0.#%} quantile",
             "Retrain on recent rows. If the coverage is correct on the training rows, the model may be overfitting, so add regularization."
         );

@@ -50,7 +50,7 @@ internal static class WeakSlices
 
         var slices = search.Find(scored.Errors, scored.Dependence, scored.Context.Stop);
         var method =
-            $"{search.Conditions:N0} conditions on one or two columns, at a significance level of {SliceSearch.Significance:0%} for all of them together (Bonferroni correction)";
+            $"{search.Conditions:N0} candidate slices, each defined by one or two columns. The overall significance level is {SliceSearch.Significance:0%} (Bonferroni correction)";
         section.AddMetric("weak_slices", "Weak slices", slices.Count, higherIsBetter: false);
         if (slices.Count == 0)
         {
@@ -64,7 +64,7 @@ internal static class WeakSlices
                 Name = "weak_slices",
                 Title = "Weak slices",
                 Description =
-                    $"The search tested {method}. The test of each slice excludes the rows of the slices listed above it.",
+                    $"The search tested {method}. Once a slice is listed, its rows are left out when testing the slices below it.",
                 Columns =
                 [
                     "slice",
@@ -83,7 +83,7 @@ internal static class WeakSlices
         section.AddFinding(
             severe is null ? FindingSeverity.Info : FindingSeverity.Warning,
             "weak_slice",
-            $"The model is worse where {first.Condition}{(slices.Count > 1 ? $", one of {slices.Count} weak slices" : "")}.",
+            $"The model is worse where {first.Condition}{(slices.Count > 1 ? $". This is one of {slices.Count} weak slices" : "")}.",
             Compare(scored, first.Rows),
             severe is null
                 ? "If these rows matter, add an input that helps to predict their target."

@@ -92,7 +92,7 @@ internal sealed class AttackAnalysis
             .ToList();
         if (unchanged.Count > 0)
             _section.AddNote(
-                $"These columns were not attacked, because they are dates, constants, or integers whose allowed change is less than 1: {ImportedColumns.Quote(unchanged)}."
+                $"These columns were not attacked: {ImportedColumns.Quote(unchanged)}. Attacks skip dates and constants. They also skip an integer column if ε is too small to change it by 1."
             );
     }
 
@@ -116,7 +116,7 @@ internal sealed class AttackAnalysis
         var clean = all.First(affordable);
         if (clean.Count < all.Count)
             _section.AddNote(
-                $"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} attacked rows, to limit the number of predictions. Their clean {_score.Name} is {_score.Format(_score.Of(clean.Errors))}."
+                $"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} attacked rows, to limit the number of predictions. Before any attack, the {_score.Name} on these rows is {_score.Format(_score.Of(clean.Errors))}."
             );
         if (CanMove)
             Try("the query attack", () => Query(clean));
@@ -132,7 +132,7 @@ internal sealed class AttackAnalysis
         }
         catch (InvalidInputException error)
         {
-            _section.Skip(attack, $"the model rejects a changed row. {error.Message}");
+            _section.Skip(attack, $"the model rejects a row that the attack changed. {error.Message}");
         }
     }
 
@@ -206,7 +206,7 @@ internal sealed class AttackAnalysis
             attacked
         );
         _section.AddNote(
-            $"The edit attack tries up to {attack.Queries} single edits per row: another known category, or one word removed. An edit can change the row's true label, so a changed prediction is not always an error."
+            $"The edit attack tries up to {attack.Queries} single edits per row. Each edit either replaces a category with another known category or removes one word. An edit can change the row's true label, so a changed prediction is not always an error."
         );
     }
 
@@ -286,7 +286,7 @@ internal sealed class AttackAnalysis
                 ? "Small deliberate changes of the inputs turn most correct predictions into wrong ones."
                 : "Small deliberate changes of the inputs add an error of more than half the target's standard deviation.",
             $"{_score.Name} {_score.Format(_score.Of(worst.Errors[_main]))} at ε = {_epsilon} ({worst.Title}), against {_score.Format(_score.Of(worst.Clean.Errors))} on clean rows",
-            $"If someone gains from fooling the model, train a network with trainer.adversarial: {{ epsilon: {_epsilon} }}."
+            $"If an attacker could benefit from fooling the model, train a network with trainer.adversarial: {{ epsilon: {_epsilon} }}."
         );
 
         double Damage(AttackCurve curve) =>

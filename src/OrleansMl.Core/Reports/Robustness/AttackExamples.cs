@@ -41,7 +41,7 @@ internal sealed class AttackExamples(ReportContext context, IReadOnlyList<Attack
                     Name = name,
                     Title = title,
                     Description =
-                        "Each original is followed by its changed copy. The captions give the model's predictions.",
+                        "Each original image is followed by its adversarial version. The captions give the model's predictions.",
                     PerRow = 4,
                     Images =
                     [

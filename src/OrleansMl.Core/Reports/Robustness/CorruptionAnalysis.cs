@@ -55,7 +55,7 @@ internal sealed class CorruptionAnalysis(
             }
             catch (InvalidInputException error)
             {
-                section.Skip(corruption.Title, $"the model rejects such rows. {error.Message}");
+                section.Skip(corruption.Title, $"the model rejects rows with this corruption. {error.Message}");
             }
         }
 

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Reports.Robustness;
 internal static class ImageCorruptions
 {
     private const string AddImages =
-        "Add such images to the training data if they can occur in production.";
+        "If this corruption can occur in production, add similarly corrupted images to the training data.";
 
     private delegate void ImageChange(
         Span<byte> pixels,
@@ -55,7 +55,7 @@ internal static class ImageCorruptions
     ];
 
     private static string Augment(string key) =>
-        $"If this can occur in production, train with such images, for example with trainer.augmentation.{key}.";
+        $"If this corruption can occur in production, simulate it during training, for example with trainer.augmentation.{key}.";
 
     private static Corruption Of(
         string name,

@@ -17,7 +17,7 @@ internal static class TableCorruptions
             "missing values",
             "fraction of the values",
             [0.05, 0.1, 0.3],
-            "If values can be missing in production, train on rows that lack them too, and alert on missingDifference.",
+            "If values can be missing in production, include rows with missing values in the training data. Also set a monitoring alert on 'missingDifference'.",
             feature => feature.Column.Shape.Count == 0,
             Remove
         );
@@ -39,7 +39,7 @@ internal static class TableCorruptions
             "unseen categories",
             "fraction of the values",
             [0.05, 0.1, 0.3],
-            "If new categories can appear, alert on them with watch.outliers, and retrain when they do.",
+            "If new categories can appear in production, use 'watch.outliers' to get an alert. Retrain when new categories appear.",
             feature =>
                 feature
                     is { Role: FeatureRole.Category, Column.Kind: ColumnKind.Text }
@@ -51,7 +51,7 @@ internal static class TableCorruptions
             "typos",
             "fraction of the words",
             [0.05, 0.1, 0.3],
-            "If texts have typos in production, add such texts to the training data.",
+            "If production text contains typos, add examples with typos to the training data.",
             feature => feature.Role is FeatureRole.Text,
             Typos
         ),

@@ -37,7 +37,7 @@ internal sealed class OutputReader
             );
         if (version.Lineage.Config is not null && _label is not null && classes.Count == 0)
             throw new InvalidInputException(
-                $"label: {version.Id} does not record the classes of its output '{target.Output}'. Report on the model's first category output, or train the model again."
+                $"label: {version.Id} does not record the classes of its output '{target.Output}'. Create the report for the model's first categorical output instead, or train the model again."
             );
 
         foreach (var name in classes)

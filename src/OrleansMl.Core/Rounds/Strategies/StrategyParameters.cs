@@ -39,12 +39,12 @@ internal sealed record StrategyParameters
     [Range(0, 1_000, Above = true)]
     public double AdaptiveRate { get; init; } = 0.01;
 
-    [Key("Decay of the velocity.", For = FedAvgMomentum.Type)]
+    [Key("The momentum coefficient of the server optimizer.", For = FedAvgMomentum.Type)]
     [Range(0, 1, Below = true)]
     public double Momentum { get; init; } = 0.9;
 
     [Key(
-        "The proximal coefficient μ, which pulls the devices' weights toward the base weights.",
+        "The proximal coefficient μ, which keeps each device's weights close to the global weights that it started from.",
         For = FedAvg.ProximalType
     )]
     [Range(0, 1_000)]
@@ -86,7 +86,7 @@ internal sealed record StrategyParameters
     public double MaxLoss { get; init; } = 10;
 
     [Key(
-        "Maximum staleness of an update: how many versions its base weights may lag behind the current weights.",
+        "Maximum staleness of an update: how many versions a device's starting weights may lag behind the current global weights.",
         For = FedBuff.Type
     )]
     [Range(0, 1_000_000)]
