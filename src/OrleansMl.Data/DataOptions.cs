@@ -90,23 +90,22 @@ public sealed class DataOptions : ICheckedOptions
     public IReadOnlyList<string>? MissingValues { get; set; }
 
     /// <summary>
-    /// Maximum number of distinct values whose frequencies are counted in a dataset's statistics. The limit applies to each column within
-    /// each split, such as the training split. Default 10,000.
+    /// A dataset's statistics count how often each value occurs. This option limits how many distinct values are counted per column.
+    /// The limit applies separately to each split, such as the training split. Default 10,000.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValues { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum number of distinct values whose frequencies are stored in a dataset's statistics, summed over all columns and splits. The
+    /// Maximum number of value counts that a dataset's statistics store in total, across all columns and splits. The
     /// limit keeps a dataset version's metadata small enough to send between silos. Default 60,000.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValuesInAll { get; set; } = 60_000;
 
     /// <summary>
-    /// Maximum bytes of memory that an import uses to count how often each distinct value occurs in each column. Once this memory is used
-    /// up, any column in which a new value appears gets incomplete counts. The dataset's statistics mark each column with incomplete counts
-    /// as truncated. Default 64 MiB.
+    /// Maximum bytes of memory that an import uses to count how often each distinct value occurs in each column. Once this memory is used up, values that have not been seen before are no longer counted.
+    /// The dataset's statistics mark the affected columns as truncated. Default 64 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
     public long MaxBytesOfDistinctValues { get; set; } = 64L << 20;

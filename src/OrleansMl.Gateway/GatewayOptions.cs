@@ -6,8 +6,8 @@ using OrleansMl.Gateway.Operations;
 namespace OrleansMl.Gateway;
 
 /// <summary>
-/// Limits and folders of the HTTP and gRPC API, which silos with the role <c>gateway</c> serve. Every request body, list and queue that a
-/// caller can fill has a limit in this section.
+/// Settings for the HTTP and gRPC API, such as request size limits and where uploads are stored. They apply to silos that have
+/// the <c>gateway</c> role. The limits cover every request body, list and queue whose size depends on callers.
 /// </summary>
 public sealed class GatewayOptions : ICheckedOptions
 {
@@ -63,7 +63,7 @@ public sealed class GatewayOptions : ICheckedOptions
     public int MaxConcurrentImports { get; set; } = 2;
 
     /// <summary>
-    /// Maximum number of queued requests in this process that import a dataset or model, or that compute predictions for an uploaded file.
+    /// Maximum number of queued dataset and model imports in this process. Requests to score an uploaded file wait in the same queue.
     /// Requests beyond the limit are rejected with HTTP 429.
     /// </summary>
     /// <value>The default is 64.</value>
@@ -92,7 +92,7 @@ public sealed class GatewayOptions : ICheckedOptions
     /// The directory in which uploads are stored temporarily. The gateway creates its own subfolder in this directory and empties the
     /// subfolder at startup. By default, the directory is inside the silo's data folder.
     /// </summary>
-    /// <value>The default, outside a silo, is empty: the system's temporary folder.</value>
+    /// <value>The default, outside a silo, is the system's temporary folder.</value>
     public string SpoolDirectory { get; set; } = "";
 
     /// <summary>
@@ -112,7 +112,7 @@ public sealed class GatewayOptions : ICheckedOptions
 
     /// <summary>
     /// Origins of web pages that may request predictions from a browser (CORS), such as <c>https://app.example.org</c>, without a path.
-    /// <c>*</c> allows any origin. Browsers prevent pages from unlisted origins from reading the responses. The list applies only to the
+    /// <c>*</c> allows any origin. If a page's origin is not listed, the browser does not let it read the responses. The list applies only to the
     /// Open Inference Protocol and to the <c>predict</c> and <c>feedback</c> routes, not to the rest of the API or the console. A page from
     /// another origin must send an API key or token in a header, because cookies are never accepted.
     /// </summary>
@@ -128,7 +128,7 @@ public sealed class GatewayOptions : ICheckedOptions
     public double HeartbeatSeconds { get; set; } = 15;
 
     /// <summary>
-    /// The server name that the Open Inference Protocol's server metadata reports. Clients use the name to identify the variant of the
+    /// The name that the server reports to Open Inference Protocol clients in its metadata. Clients use the name to identify the variant of the
     /// protocol. NVIDIA's example clients run only if the server name is <c>triton</c>.
     /// </summary>
     /// <value>The default is <c>triton</c>.</value>
@@ -155,7 +155,7 @@ public sealed class GatewayOptions : ICheckedOptions
     /// probes, are rejected with HTTP 503 before their body is read. Requests with low-priority API keys are rejected once 80% of the limit
     /// is reached.
     /// </summary>
-    /// <value>The default is 10,000: beyond it, answers come too late to be of use.</value>
+    /// <value>The default is 10,000. With more requests, responses would be too slow to be useful.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentRequests { get; set; } = 10_000;
 
@@ -181,7 +181,7 @@ public sealed class GatewayOptions : ICheckedOptions
     /// The path prefix under which a proxy serves this gateway, such as <c>/team/ml</c>. Links, redirects and cookies include the prefix,
     /// whether or not the proxy strips it from requests. The option is not needed if the proxy sends <c>X-Forwarded-Prefix</c>.
     /// </summary>
-    /// <value>The default is empty: the proxy's header, else the root.</value>
+    /// <value>The default is empty, so only the proxy's header can set a prefix.</value>
     public string PathBase { get; set; } = "";
 
     IEnumerable<string> ICheckedOptions.Problems()

@@ -40,7 +40,7 @@ internal static class SearchThreshold
             && model.Heads.All(head => head is { Threshold: null, ThresholdGoal: null })
         )
             throw new InvalidInputException(
-                $"search: the setting 'threshold' requires a target with exactly two classes, and '{model.Heads[0].Column}' is not such a target. Remove the setting."
+                $"search: the setting 'threshold' requires a target with exactly two classes, but '{model.Heads[0].Column}' is not a two-class target. Remove the setting."
             );
         if (search.PositiveClass is not null && model.Heads.All(head => head.PositiveClass is null))
             throw new InvalidInputException(

@@ -174,7 +174,7 @@ public sealed class AccessPolicy(IProjects projects)
         var denial =
             $"'{caller.Name}' is not allowed to perform this operation on {kind.Noun()} '{name}'. It requires {RolePermissions.DescribeRequired(any)} in project '{owner}'.";
         if (IsShared(caller, Shareable, kind, name))
-            return $"{denial} Sharing allows only reading the resource and calling a model.";
+            return $"{denial} The resource is shared with your project, but only for reading and predictions.";
 
         var own = caller.ProjectsWith(any).FirstOrDefault(projects.Exists);
         return owner == ProjectSnapshot.DefaultName && own is not null

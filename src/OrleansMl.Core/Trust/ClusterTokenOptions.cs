@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Core.Trust;
 
 /// <summary>
-/// Whether .NET clients that connect directly through Orleans (<c>Silo:GatewayPort</c>) need a token, how long tokens last and how their
-/// signing keys rotate. Use the same values on all silos.
+/// Tokens authenticate .NET clients that connect directly through Orleans (<c>Silo:GatewayPort</c>). These options set whether a token
+/// is required, how long it lasts and how often the signing key is rotated. Use the same values on all silos.
 /// </summary>
 public sealed class ClusterTokenOptions
 {
@@ -57,6 +57,6 @@ public sealed class ClusterTokenOptions
     [Range(1, 100_000)]
     public int CachedTokens { get; set; } = 4096;
 
-    /// <summary>How long a new key waits until it signs.</summary>
+    /// <summary>The delay before a new key is used to sign tokens.</summary>
     public TimeSpan ActivationDelay => TimeSpan.FromSeconds(3 * RefreshSeconds);
 }

@@ -27,15 +27,14 @@ public sealed class KeyRingOptions : ICheckedOptions
     public double StaleSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Seconds that a request to change an API key waits for all silos to confirm the change. The value must be from 0.1 to 10.
+    /// When you change an API key, the request waits up to this many seconds for all silos to confirm the change. The value must be from 0.1 to 10.
     /// </summary>
     /// <value>The default is 3.</value>
     [Range(0.1, 10)]
     public double ConfirmSeconds { get; set; } = 3;
 
     /// <summary>
-    /// Maximum number of API keys, not counting revoked keys. Revoked keys have their own limit of the same size: with a value of 1,000,
-    /// the cluster also remembers up to 1,000 revoked keys. The value must be from 1 to 10,000.
+    /// Maximum number of API keys, not counting revoked keys. In addition, the cluster remembers up to the same number of revoked keys. The value must be from 1 to 10,000.
     /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 10_000)]

@@ -70,7 +70,7 @@ public static class ProjectBoundaryExtensions
         var owner = projects.OwnerOf(use.Name);
         var subject = $"'{user}' belongs to project '{project}'";
         if (use.IsWrite)
-            return $"{subject} and cannot write {use}, which belongs to project '{owner}'. Write to '{projects.Move(use.Name, project)}' instead, or use the name '{projects.Move(user, owner)}' to work in project '{owner}'.";
+            return $"{subject} and cannot write {use}, which belongs to project '{owner}'. Write to '{projects.Move(use.Name, project)}' instead. Alternatively, rename '{user}' to '{projects.Move(user, owner)}', so that it belongs to project '{owner}'.";
 
         if (use.Access is ResourceAccess.ReadPrivate)
             return $"{subject} and cannot monitor {use}, which belongs to project '{owner}'. Sharing a resource does not grant access to its monitoring or alerts.";

@@ -7,11 +7,11 @@ namespace OrleansMl.Core.Validation;
 public sealed record ColumnExpectation
 {
     /// <summary>What it holds.</summary>
-    [Key("The column's kind.", Unset = "the same as in earlier rows")]
+    [Key("The expected data type of the column.", Unset = "the same as in earlier rows")]
     public ColumnKind? Kind { get; init; }
 
     /// <summary>The most rows that may lack a value.</summary>
-    [Key("The largest fraction of rows without a value.", Unset = "the same as in earlier rows")]
+    [Key("The largest allowed fraction of missing values.", Unset = "the same as in earlier rows")]
     [Range(0, 1)]
     public double? Missing { get; init; }
 
@@ -39,7 +39,7 @@ public sealed record ColumnExpectation
 
     /// <summary>Whether a single row is too much.</summary>
     [Key(
-        "If true, the data is blocked as soon as one row violates 'min', 'max', 'values' or 'missing'. Otherwise, violations within sampling noise are only warnings."
+        "If true, the data is blocked as soon as one row violates 'min', 'max', 'values' or 'missing'. If false, violations cause only a warning when they are rare enough to be sampling noise."
     )]
     public bool Strict { get; init; }
 

@@ -99,7 +99,7 @@ internal sealed class ColumnRelations(
             Kind = AnomalyKind.Relation,
             Column = name,
             Text =
-                $"'{name}' {stray.What} in {stray.Share * 100:0.#} % of the rows (previously {stray.ShareBefore * 100:0.#} %). In these rows, the other columns suggest that it should have a different value. Were values lost?",
+                $"'{name}' {stray.What} in {stray.Share * 100:0.#} % of the rows (previously {stray.ShareBefore * 100:0.#} %). Judging by the other columns, these rows should have a different value. Were values lost?",
             Figure = stray.Share,
             Limit = stray.ShareBefore,
             Examples = rows.Show(

@@ -16,7 +16,7 @@ public sealed record DataExpectations
 
     /// <summary>What holds in each row.</summary>
     [Key(
-        "SQL conditions that every row must satisfy, such as delivered >= ordered. A comparison with a missing value is unknown, which passes.",
+        "SQL conditions that every row must satisfy, such as delivered >= ordered. If a missing value makes the result of a condition NULL, the row passes.",
         Unset = "none"
     )]
     [Text("a SQL condition", 1_000)]
@@ -30,7 +30,7 @@ public sealed record DataExpectations
 
     /// <summary>How far distributions may be from before.</summary>
     [Key(
-        "How far a column's distribution in the new rows may differ from its distribution in the earlier rows. If you change a limit from its default, data that exceeds that limit is always blocked."
+        "Limits on how far each column's distribution may drift between the earlier rows and the new rows. A limit that you change from its default is strict: data that exceeds it is always blocked."
     )]
     public DistanceLimits Distances { get; init; } = new();
 

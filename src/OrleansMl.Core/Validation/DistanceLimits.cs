@@ -14,12 +14,12 @@ public sealed record DistanceLimits
     public double LInfinity { get; init; } = 0.05;
 
     /// <summary>The Jensen-Shannon divergence to the base 2.</summary>
-    [Key("The base-2 Jensen-Shannon divergence.")]
+    [Key("Maximum Jensen-Shannon divergence (base 2).")]
     [Range(0, 1)]
     public double JensenShannon { get; init; } = 0.02;
 
     /// <summary>The population stability index.</summary>
-    [Key("The population stability index.")]
+    [Key("Maximum population stability index (PSI).")]
     [Range(0, 100)]
     public double Psi { get; init; } = 0.2;
 }

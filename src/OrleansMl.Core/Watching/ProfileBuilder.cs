@@ -44,7 +44,7 @@ public static class ProfileBuilder
         var columns = new ReferenceColumns(version, reference, policy);
         if (reference is null)
             problems.Add(
-                "No reference dataset is available: the version's lineage has no dataset, and the policy does not set watch.reference. Set watch.reference to the training data, or import the model with --dataset."
+                "No reference dataset is available: the model version's training dataset is unknown, and the policy does not set watch.reference. Set watch.reference to the training data, or import the model with --dataset."
             );
         else if (!columns.Known)
             problems.Add(
@@ -162,7 +162,7 @@ public static class ProfileBuilder
         var (column, statistics) = known;
         if (isOutput && columns.IsTrainedHere)
             problems.Add(
-                $"This model version has no stored predictions for the reference dataset, so the drift of output '{tensor.Name}' is measured against the true values of '{column.Name}'. Some drift may be reported even if the data has not changed."
+                $"This model version has no stored predictions for the reference dataset. Instead, the drift of output '{tensor.Name}' is measured against the true values of '{column.Name}'. Some drift may be reported even if the data has not changed."
             );
         var rows = statistics.Count + statistics.Missing;
         feature = feature with
@@ -306,7 +306,7 @@ public static class ProfileBuilder
         if (points.Count == 0)
         {
             problems.Add(
-                $"'{feature.Name}' is not checked for drift: the reference dataset has no stored distribution for column '{column.Name}' (the dataset has too many columns, or was imported before distributions were stored). Import the dataset again."
+                $"'{feature.Name}' is not checked for drift: the reference dataset has no stored distribution for column '{column.Name}'. Either the dataset has too many columns, or it was imported by a release that did not store distributions. Import the dataset again."
             );
             return feature with
             {

@@ -105,7 +105,7 @@ public static class WatchPolicyChecks
                 : [],
             .. rule.Baseline is { } named && (!isQuality || !ResourceName.IsValid(named))
                 ? One(
-                    $"{where}.baseline: expected an alias or a version number, got '{named}'. A baseline is allowed only with a quality measure."
+                    $"{where}.baseline: expected an alias or a version number, got '{named}'. 'baseline' is allowed only in rules on prediction quality, such as accuracy."
                 )
                 : [],
             .. rule.Windows >= 1 && rule.Windows <= kept

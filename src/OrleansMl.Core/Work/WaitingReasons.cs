@@ -56,7 +56,7 @@ internal static class WaitingReasons
         var quotas = accelerators.Select(accelerator =>
             $"{projects.Held(project, accelerator)} of {projects.Quota(project, accelerator)} {accelerator} slots"
         );
-        return $"Starting the task would exceed the slot quota of project '{project}', which uses {string.Join(" and ", quotas)}.";
+        return $"Starting the task would exceed the slot quota of project '{project}'. The project already uses {string.Join(" and ", quotas)}.";
     }
 
     private static string? FindMissingEnvironment(

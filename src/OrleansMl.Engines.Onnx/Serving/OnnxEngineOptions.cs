@@ -41,7 +41,7 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     public bool UseMemoryArena { get; set; }
 
     /// <summary>
-    /// Whether each loaded model version preallocates one block of memory for all activations of an input shape. Preallocation helps only
+    /// Whether each loaded model version preallocates one block of memory for all its activations. The block is planned separately for each input shape. Preallocation helps only
     /// if <c>Onnx:UseMemoryArena</c> is enabled and calls repeat the same input shapes. Default false.
     /// </summary>
     public bool UseMemoryPattern { get; set; }
@@ -61,8 +61,8 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Expected duration below which a model call may run directly on the caller's thread. A call's expected duration is its number of rows
-    /// multiplied by the measured duration of a one-row call. A higher threshold lets slow models and large batches block the thread pool.
+    /// A model call may run directly on the caller's thread if it is expected to take less than this time.
+    /// The estimate is the number of rows multiplied by the measured time for one row. A higher threshold lets slow models and large batches block the thread pool.
     /// Default 0.5 ms.
     /// </summary>
     [Range(0, 0.01)]

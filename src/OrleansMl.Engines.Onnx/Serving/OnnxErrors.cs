@@ -44,7 +44,7 @@ internal static class OnnxErrors
             message.Contains("locale", StringComparison.OrdinalIgnoreCase)
             && graph.Nodes.Any(node => node.Type == "StringNormalizer")
         )
-            return $"its text locale is not installed. Install that locale on every silo, or convert the model with another locale:\n  onx = to_onnx(model, X[:1], options={{TfidfVectorizer: {{\"locale\": \"{GraphRewrite.PortableLocale}\"}}}}){Details}";
+            return $"it processes text with a locale that is not installed. Install that locale on every silo, or convert the model with another locale:\n  onx = to_onnx(model, X[:1], options={{TfidfVectorizer: {{\"locale\": \"{GraphRewrite.PortableLocale}\"}}}}){Details}";
 
         var isUnsupported = message.Contains(
             "Could not find an implementation",

@@ -80,7 +80,7 @@ internal sealed partial class OnnxInferenceEngine
     private static IEnumerable<string> DescribeRewrite(GraphRewrite rewrite)
     {
         foreach (var zipMap in rewrite.ZipMaps)
-            yield return $"ZipMap was removed: the output '{zipMap.Name}' is a tensor with one column per class.";
+            yield return $"ZipMap was removed from the ONNX graph, so the output '{zipMap.Name}' is a tensor with one column per class.";
         if (rewrite.Locale is { } locale)
             yield return $"The text locale {locale} was replaced by {GraphRewrite.PortableLocale}, which needs no installation.";
     }

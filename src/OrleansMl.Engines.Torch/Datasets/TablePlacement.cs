@@ -65,7 +65,7 @@ internal sealed class TablePlacement(
 
         _notes.Add($"{size}, too much for {budget}. The rows were therefore streamed from disk.");
         _notes.Add(
-            "Training rows that duplicate held-out rows were not removed, because the rows were streamed. The leakage checks still warn of such an overlap, based on a sample."
+            "Because the data was streamed, duplicates of held-out rows were not removed from the training split. The leakage checks still look for such duplicates in a sample."
         );
         return Spill = new SpillDirectory(job.ScratchDirectory, budget, _pulse);
     }

@@ -29,7 +29,7 @@ internal static class InputChecks
                         $"{Subject(constant)} constant, so the model can learn nothing from {(constant.Count == 1 ? "it" : "them")}.",
                     Figure = $"the same value in all {rows.Rows:N0} training rows",
                     Advice =
-                        "Check the query or job that fills the column, or remove it from input_features.",
+                        "Check the query or job that fills the column, or remove the column from input_features.",
                 }
             );
 

@@ -50,7 +50,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
         )
             return (
                 true,
-                "The sanity check was skipped: it found no two training rows that differ in both their inputs and their labels. This suggests a problem with the data."
+                "The sanity check was skipped: it needs two training rows with different inputs and different labels, but found no such pair. This suggests a problem with the data."
             );
 
         var (error, effort) = Fit(rows);
@@ -59,7 +59,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
         if (error <= MaxError)
             return (
                 true,
-                $"The sanity check passed: the model fits {figure}. The configuration can learn; if the run does not, read its findings, then check the data."
+                $"The sanity check passed: the model fits {figure}. A model with this configuration can learn. If the full training run still does not learn, read that run's findings, then check the data."
             );
 
         var causes = plan.Model.Trees is null

@@ -40,7 +40,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
                 : "Each update still used the whole batch.";
             return
             [
-                $"The GPU ran out of memory, so training continued with gradient accumulation over micro-batches of at most {limit:N0} examples. {effect} A smaller trainer.batch_size avoids the extra time.",
+                $"The GPU ran out of memory, so training continued with gradient accumulation over micro-batches of at most {limit:N0} examples. {effect} To avoid the overhead of accumulation, lower trainer.batch_size.",
             ];
         }
     }

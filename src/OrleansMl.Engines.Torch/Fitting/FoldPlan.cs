@@ -69,7 +69,7 @@ internal sealed class FoldPlan
         }
         if (duplicates is not null)
             notes.Add(
-                $"{duplicates.Count:N0} duplicate rows could not be kept in the same fold, because too few independent rows would remain. The scores may be optimistic; remove the duplicates or use fewer folds."
+                $"{duplicates.Count:N0} duplicate rows could not be kept in the same fold as their originals, because at least one fold would then be empty. The scores may be optimistic; remove the duplicates or use fewer folds."
             );
 
         var folds =
@@ -92,7 +92,7 @@ internal sealed class FoldPlan
             notes.Add(
                 config.Group is null
                     ? $"Cross-validated by time: each fold is scored by a model trained on rows with an earlier '{config.Time}'."
-                    : $"Cross-validated by time and group: rows are grouped by '{config.Group}', and the groups are ordered by their first '{config.Time}'. Each fold is scored by a model trained on groups that started no later than the groups in that fold."
+                    : $"Cross-validated by time and group: rows are grouped by '{config.Group}', and the groups are ordered by their first '{config.Time}'. Each fold is scored by a model trained only on groups that come earlier in this order."
             );
         else if (config.Group is not null)
             notes.Add(

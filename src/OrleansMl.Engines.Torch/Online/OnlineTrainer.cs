@@ -127,7 +127,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             .. _plan
                 .Model.Heads.Where(head => head.Threshold is not null)
                 .Select(head =>
-                    $"{ThresholdTuning.Describe(head.Name, head.Threshold!)} The run's accuracy is measured at 0.5, not at this threshold."
+                    $"{ThresholdTuning.Describe(head.Name, head.Threshold!)} The run's accuracy is measured at the default threshold of 0.5 instead."
                 ),
             .. _baseline.NotesOn(Evaluate()[0]),
         ];
@@ -180,7 +180,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             .Select(column => $"'{column.Key}' in {column.Value:N0}");
         var more =
             _absent.Count > MaxNamedColumns ? $", and {_absent.Count - MaxNamedColumns} more" : "";
-        yield return $"Inputs were absent or null and were treated as missing. Of {_learnt:N0} events: {string.Join(", ", named)}{more}. An event's fields must have the names of the columns of {_job.Dataset.Id}, including their case.";
+        yield return $"Inputs were absent or null and were treated as missing. Number of affected events, out of {_learnt:N0}: {string.Join(", ", named)}{more}. Field names in events are case-sensitive and must match the column names of {_job.Dataset.Id}.";
     }
 
     private void Learn(IReadOnlyList<string> events)

@@ -7,8 +7,8 @@ namespace OrleansMl.Engines.Torch.Training;
 public sealed record TorchTrainingOptions
 {
     /// <summary>
-    /// Maximum fraction of the process's memory (respecting container limits) for the dataset's rows; more are streamed from disk. The rest
-    /// is for the network, its gradients and its activations. Default 0.6; above 0, at most 1.
+    /// Maximum fraction of the process's memory that the dataset's rows may use, taking container limits into account.
+    /// A larger dataset is streamed from disk. The remaining memory is for the network, its gradients and its activations. Default 0.6; above 0, at most 1.
     /// </summary>
     public double DatasetMemoryShare { get; init; } = 0.6;
 
@@ -19,7 +19,7 @@ public sealed record TorchTrainingOptions
     internal Action<long>? AfterForward { get; init; }
 
     /// <summary>Checks the values.</summary>
-    /// <exception cref="InvalidOperationException">One is outside its range; the message names it.</exception>
+    /// <exception cref="InvalidOperationException">A value is outside its range; the message names it.</exception>
     public void Validate()
     {
         if (DatasetMemoryShare is not (> 0 and <= 1))

@@ -74,12 +74,12 @@ internal static class DatasetEndpoints
             .TakesQuery("format", "parquet (default) or csv.", JsonSchemaType.String)
             .TakesQuery(
                 "split",
-                "train, validation or test; default: all rows.",
+                "The split to download: train, validation or test. Default: all rows.",
                 JsonSchemaType.String
             )
             .TakesQuery(
                 "split-column",
-                "The name of an added column that holds each row's split.",
+                "Adds a column with this name that shows which split each row belongs to.",
                 JsonSchemaType.String
             )
             .Produces<Stream>(

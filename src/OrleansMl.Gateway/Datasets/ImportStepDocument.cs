@@ -27,27 +27,27 @@ internal sealed record ImportStepDocument : IUsesResources
     [Key("Append the rows to the existing ones instead of replacing them.")]
     public bool Append { get; init; } = true;
 
-    [Key("Column kinds that override the inferred ones.", Unset = "inferred")]
+    [Key("Column types to use instead of the inferred types.", Unset = "inferred")]
     [Count(1, 2_000, Keys = "column names")]
     public IReadOnlyDictionary<string, ColumnKind> Columns { get; init; } =
         new Dictionary<string, ColumnKind>();
 
     [Key(
-        "The time column: validation and test rows are later than the training rows.",
+        "The column for a split by time. The earliest rows are used for training, and later rows for validation and testing.",
         Unset = "the dataset's setting"
     )]
     [Text("a column name", 200)]
     public string? Time { get; init; }
 
     [Key(
-        "The group column: all rows of an entity stay in one split.",
+        "A column that identifies an entity, such as a customer. All rows of an entity stay in one split.",
         Unset = "the dataset's setting"
     )]
     [Text("a column name", 200)]
     public string? Group { get; init; }
 
     [Key(
-        "The action for each column that holds personal data. The dataset remembers it.",
+        "What to do with each column that holds personal data. The choice also applies to later imports into the dataset.",
         Unset = "the dataset's setting"
     )]
     [Count(1, 2_000, Keys = "column names")]

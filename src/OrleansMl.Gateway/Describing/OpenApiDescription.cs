@@ -27,7 +27,7 @@ internal static class OpenApiDescription
                 Type = SecuritySchemeType.ApiKey,
                 In = ParameterLocation.Header,
                 Name = "X-Api-Key",
-                Description = "The same API key in a dedicated header.",
+                Description = "An API key, sent in its own header instead of the Authorization header.",
             },
         };
 
@@ -70,7 +70,7 @@ internal static class OpenApiDescription
                     Title = "OrleansMl",
                     Version = ClusterStatusReader.Version,
                     Description =
-                        "Datasets, training runs, models and predictions of one cluster. docs/reference/http-api.md has the rules and the error codes.",
+                        "The API for a cluster's datasets, training runs, models and predictions. For conventions and error codes, see docs/reference/http-api.md.",
                     License = new OpenApiLicense { Name = "MIT", Identifier = "MIT" },
                 };
                 foreach (var server in document.Servers ?? [])

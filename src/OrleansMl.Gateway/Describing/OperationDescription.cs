@@ -92,7 +92,7 @@ internal static class OperationDescription
             Json when schema is { Type: JsonSchemaType.String } => new OpenApiSchema
             {
                 Type = JsonSchemaType.Object,
-                Description = "The definition, with the same keys as in YAML.",
+                Description = "The definition as a JSON object, with the same keys as the YAML file.",
             },
             _ => schema,
         };

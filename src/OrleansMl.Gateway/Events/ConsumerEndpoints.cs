@@ -109,7 +109,7 @@ internal static class ConsumerEndpoints
         var failed =
             batch.Events.Concat(batch.Retried).FirstOrDefault(e => e.Position == request.Position)
             ?? throw RequestException.Invalid(
-                $"position: partition {request.Partition} has no event at {request.Position} for this group."
+                $"position: partition {request.Partition} has no event at position {request.Position} for this consumer group."
             );
         var spec = (await groups.GetAsync(lease.Group, context.RequestAborted)).Spec;
         if (failed.Position < batch.Position)

@@ -15,7 +15,7 @@ internal static class EventShapes
             throw RequestException.Invalid($"events[{index}]: expected an object, got null.");
         if (request.Data is not null && request.DataBase64 is not null)
             throw RequestException.Invalid(
-                $"events[{index}]: expected either data or dataBase64, got both."
+                $"events[{index}]: expected either 'data' or 'dataBase64', got both."
             );
         return new EventMessage
         {
@@ -29,7 +29,7 @@ internal static class EventShapes
                     request.Data is { } data
                         ? JsonSerializer.SerializeToUtf8Bytes(data)
                         : throw RequestException.Invalid(
-                            $"events[{index}]: data is missing; expected a JSON value, or dataBase64."
+                            $"events[{index}]: data is missing; expected a JSON value in 'data', or Base64-encoded bytes in 'dataBase64'."
                         )
                 ),
         };

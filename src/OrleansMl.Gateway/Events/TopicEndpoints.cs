@@ -61,7 +61,7 @@ internal static class TopicEndpoints
             .WithSummary("Read events from a position, optionally waiting until one arrives")
             .TakesQuery(
                 "from",
-                "earliest, latest, a time (ISO 8601) or positions; default earliest."
+                "Where to start reading: 'earliest', 'latest', a time (ISO 8601) or one position per partition. Default: earliest."
             )
             .TakesQuery("limit", "Maximum number of events.", JsonSchemaType.Integer)
             .TakesQuery(
@@ -83,7 +83,7 @@ internal static class TopicEndpoints
             )
             .WithSummary("Follow a topic as Server-Sent Events")
             .WithName("followTopic")
-            .TakesQuery("from", "earliest, latest, a time (ISO 8601) or positions; default latest.")
+            .TakesQuery("from", "Where to start reading: 'earliest', 'latest', a time (ISO 8601) or one position per partition. Default: latest.")
             .TakesHeader("Last-Event-ID", "The position from which an interrupted stream resumes.")
             .Produces<EventRecord>(StatusCodes.Status200OK, "text/event-stream");
     }

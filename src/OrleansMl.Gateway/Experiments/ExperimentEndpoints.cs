@@ -123,7 +123,7 @@ internal static class ExperimentEndpoints
             )
             .TakesQuery(
                 "run",
-                "The ID or name of a run to compare, instead of a filter; at most 50.",
+                "The ID or name of a run to compare. Repeat the parameter for up to 50 runs. It cannot be combined with 'filter'.",
                 isList: true
             )
             .TakesQuery(

@@ -115,7 +115,7 @@ internal static class FeastEndpoint
             { Key: { } name, Value: var uneven }
         )
             throw RequestException.Invalid(
-                $"entities: expected {rows} values for '{name}', as for the other keys, got {uneven.Count}."
+                $"entities: expected {rows} values for '{name}', got {uneven.Count}. Every entity key needs the same number of values."
             );
         return rows;
     }

@@ -50,7 +50,7 @@ internal static class FeatureEndpoints
             .WithSummary("Show a feature view's features and freshness")
             .TakesQuery(
                 "version",
-                "The version; default the newest.",
+                "The version of the feature view. Default: the newest.",
                 Microsoft.OpenApi.JsonSchemaType.Integer
             );
         features

@@ -70,7 +70,7 @@ internal static class DeviceEndpoints
             .WithSummary(
                 "Download the base weights as safetensors. Supports range requests. With ?from=SHA256, the response may be a delta from weights that the device already has"
             )
-            .TakesQuery("from", "SHA-256 of weights that the device has.")
+            .TakesQuery("from", "The SHA-256 hash of the weights that the device already has.")
             .Produces<Stream>(StatusCodes.Status200OK, Tensors, WeightsEndpoint.DeltaType)
             .Refuses(400, 401, 403, 409);
         task.MapMethods(

@@ -45,7 +45,7 @@ internal static class FederatedJobEndpoints
             )
             .TakesHeader(
                 "If-Match",
-                "The expected revision; the job is updated only if it matches."
+                "Update the job only if its current revision equals this value."
             )
             .Accepts<string>("application/json", DocumentText.Types);
         routes
@@ -61,14 +61,14 @@ internal static class FederatedJobEndpoints
             .FiltersByProject()
             .WithSummary("List federated jobs, newest first")
             .TakesPage()
-            .TakesQuery("status", "Only jobs in this phase.", isList: true);
+            .TakesQuery("status", "List only the jobs in this phase.", isList: true);
         jobs.MapGet("/{job}", GetAsync)
             .WithSummary(
                 "Show a federated job; ?wait=REVISION waits up to about 15 s for a different revision"
             )
             .TakesQuery(
                 "wait",
-                "The last revision that you received. The server delays its response until the revision changes or the wait times out.",
+                "To wait for a change, pass the job's revision number from the previous response. The server responds when the revision changes or the wait times out.",
                 JsonSchemaType.Integer
             );
         jobs.MapGet("/{job}/rounds", RoundsAsync)

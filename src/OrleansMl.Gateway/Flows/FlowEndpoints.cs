@@ -44,7 +44,7 @@ internal static class FlowEndpoints
             .WithSummary("Create or replace a flow")
             .TakesQuery(
                 "expected",
-                "The expected revision; the update applies only if it matches.",
+                "Update the flow only if its current revision equals this value.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.Types);

@@ -23,13 +23,13 @@ internal static class HistoryEndpoints
             )
             .TakesQuery(
                 "scope",
-                "One of cluster, silo, project, model and inputs; default cluster."
+                "What to show metrics for: 'cluster', 'silo', 'project', 'model' or 'inputs'. Default: cluster."
             )
             .TakesQuery(
                 "name",
-                "The silo, project or model; default: all that have values in the range."
+                "The name of the silo, project or model to show. Default: all that have metrics in the selected time range."
             )
-            .TakesQuery("range", "One of hour, day and month; default hour.")
+            .TakesQuery("range", "The time range to show: 'hour', 'day' or 'month'. Default: hour.")
             .TakesPage();
 
     /// <summary>Reads the query parameter <c>range</c>.</summary>
@@ -58,7 +58,7 @@ internal static class HistoryEndpoints
 
         if (scope == HistoryScope.Cluster)
             throw RequestException.Invalid(
-                $"name: a name cannot be used with the default scope, 'cluster', got '{name}'. Add a scope, such as scope=model."
+                $"name: got '{name}', but the default scope 'cluster' does not take a name. Add a scope, such as scope=model."
             );
 
         QueryReading.Name(name, "name");

@@ -50,7 +50,7 @@ internal static class LabelingEndpoints
             .WithSummary("Show a labeling and the versions of its functions")
             .TakesQuery(
                 "version",
-                "The version; default the newest.",
+                "The version of the labeling. Default: the newest.",
                 Microsoft.OpenApi.JsonSchemaType.Integer
             );
         labelings

@@ -86,17 +86,17 @@ internal static class ModelEndpoints
             )
             .TakesQuery(
                 "column",
-                "A table column that the model reads; repeat for each, in training order.",
+                "An input column of the model. Repeat the parameter for each column, in the order used for training.",
                 isList: true
             )
             .TakesQuery("target", "The table column with the true values.")
             .TakesQuery(
                 "dataset",
-                "The training data, as name or name@version: the reference for drift and explanations."
+                "The training dataset, as 'name' or 'name@version'. Drift monitoring and explanations use it as their reference data."
             )
             .TakesQuery(
                 "task",
-                "classification, binary, regression or unknown. Default: read from the graph."
+                "The model's task: classification, binary, regression or unknown. Default: inferred from the ONNX graph."
             )
             .TakesQuery("source", "A description of the model's origin.")
             .TakesQuery(
@@ -120,7 +120,7 @@ internal static class ModelEndpoints
             .WithSummary("Download a version's ONNX file")
             .TakesQuery(
                 "original",
-                "true: the file as it was imported, before its graph was rewritten for serving.",
+                "If true, returns the file as it was imported, before its graph was rewritten for serving.",
                 JsonSchemaType.Boolean
             )
             .Produces<Stream>(StatusCodes.Status200OK, OnnxType);

@@ -3,11 +3,11 @@ using OrleansMl.Contracts.Datasets;
 namespace OrleansMl.Gateway.Models;
 
 /// <summary>Caller-supplied metadata for an imported ONNX file.</summary>
-/// <param name="CommandId">Makes the registration happen once.</param>
-/// <param name="Labels">Class labels by index; empty: those in the graph, if any.</param>
-/// <param name="Task">As in a model's signature; <c>unknown</c>: the task that the graph shows, if any.</param>
+/// <param name="CommandId">The idempotency key, which keeps a retry from registering a second version.</param>
+/// <param name="Labels">The class labels in index order. If empty, any labels in the graph are used.</param>
+/// <param name="Task">The prediction task. With <c>unknown</c>, it is inferred from the graph if possible.</param>
 /// <param name="Source">Where the file came from.</param>
-/// <param name="Missing">Inputs that may have missing values, in addition to those the file declares; <c>all</c>: every input that supports them.</param>
+/// <param name="Missing">Inputs that may have missing values, in addition to those the file declares. <c>all</c> selects every input that supports them.</param>
 /// <param name="By">The caller.</param>
 internal sealed record ModelImportOptions(
     string CommandId,

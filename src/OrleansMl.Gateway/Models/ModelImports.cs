@@ -152,7 +152,7 @@ internal sealed class ModelImports(
         List<string> notes = [.. read.Notes];
         if (!isUpgraded && read.Measured is { RowByRow: true } or { ClassLabels.Count: > 0 })
             notes.Add(
-                "A cluster upgrade is in progress, so the model was imported without its class labels, and any fixed batch size was kept. Import the model again after 'oml upgrade finish'."
+                "A cluster upgrade is in progress, so the model was imported without its class labels. If the model has a fixed batch size, requests must use that size. Import the model again after 'oml upgrade finish'."
             );
         if (sample is null && read.Refusal is { } refusal)
             notes.Add(

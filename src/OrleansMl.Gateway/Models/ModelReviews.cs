@@ -23,7 +23,7 @@ internal sealed class ModelReviews(IGrainFactory grains, VersionWarmUp warmUp, M
                 before,
                 PromotionPolicy.ChampionAlias,
                 version.Version,
-                $"To approve it without moving the champion, run 'oml model approve {version} --keep-alias'."
+                $"To approve the version without making it the champion, run 'oml model approve {version} --keep-alias'."
             );
         else if (!ask.KeepsAlias)
             await warmUp.WarmAsync(version, cancellationToken);

@@ -136,7 +136,7 @@ internal sealed record ErrorResult(
             TimeoutException => Make(
                 503,
                 ErrorCodes.Timeout,
-                "The cluster did not respond in time. Retry the same command with the same ID.",
+                "The cluster did not respond in time. Retry the request. If you sent a command ID, use the same one.",
                 unavailableSeconds
             ),
             _ when DiskSpace.FindFull(exception) is { } full => Of(
@@ -147,7 +147,7 @@ internal sealed record ErrorResult(
             _ when IsClusterAway(exception) => Make(
                 503,
                 ErrorCodes.Unavailable,
-                "Part of the cluster or its database is unavailable. Retry the same command with the same ID.",
+                "Part of the cluster or its database is unavailable. Retry the request. If you sent a command ID, use the same one.",
                 unavailableSeconds
             ),
             _ => Make(

@@ -19,7 +19,7 @@ namespace OrleansMl.Gateway.Reports;
 internal static class ReportEndpoints
 {
     private const string FullHelp =
-        "True selects the full report and false the short one. Default: the newer of them.";
+        "Pass true for the full report or false for the short report. Default: whichever was computed last.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {

@@ -38,7 +38,7 @@ internal static class JobEndpoints
             .WithSummary("Score the rows of a dataset version with a model, in the background")
             .TakesQuery(
                 "jobId",
-                "A job ID chosen by the caller; repeating it returns the same job."
+                "A job ID of your choice. Submitting the same ID again returns the existing job."
             )
             .Accepts<string>("application/json", DocumentText.Types)
             .Produces<InferenceJobSnapshot>(StatusCodes.Status202Accepted);
@@ -47,14 +47,14 @@ internal static class JobEndpoints
             .FiltersByProject()
             .WithSummary("List jobs, newest first")
             .TakesPage()
-            .TakesQuery("status", "Only jobs in this phase.", isList: true);
+            .TakesQuery("status", "List only the jobs in this phase.", isList: true);
         jobs.MapGet("/{id}", GetAsync)
             .WithSummary(
                 "Show a job; ?seen=REVISION waits up to about 15 s for a different revision"
             )
             .TakesQuery(
                 "seen",
-                "The last revision that you received. The server delays its response until the revision changes or the wait times out.",
+                "To wait for a change, pass the job's revision number from the previous response. The server responds when the revision changes or the wait times out.",
                 JsonSchemaType.Integer
             );
         jobs.MapPost("/{id}/cancel", CancelAsync)
@@ -80,9 +80,9 @@ internal static class JobEndpoints
             .WithSummary("Run an Open Inference Protocol request in the background")
             .TakesQuery(
                 "jobId",
-                "A job ID chosen by the caller; repeating it returns the same job."
+                "A job ID of your choice. Submitting the same ID again returns the existing job."
             )
-            .TakesQuery("reference", "A version, alias or latest; default: the served version.")
+            .TakesQuery("reference", "The model version to use: a number, an alias or 'latest'. Default: the served version.")
             .TakesQuery(
                 "keepSeconds",
                 "How long the result is kept, in seconds.",

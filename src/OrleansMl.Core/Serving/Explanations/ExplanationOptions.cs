@@ -9,7 +9,7 @@ public sealed class ExplanationOptions
     public const string Section = "OrleansMl:Explanations";
 
     /// <summary>
-    /// Maximum number of features that a row may have for its prediction to be explained. Each tensor element or image patch counts as one
+    /// Maximum number of features per row in an explanation request. Each tensor element or image patch counts as one
     /// feature.
     /// </summary>
     /// <value>The default is 1,024.</value>
@@ -26,8 +26,7 @@ public sealed class ExplanationOptions
 
     /// <summary>
     /// Maximum number of model evaluations (single-row predictions) that one request may use to estimate SHAP values. For tree models, SHAP
-    /// values are computed exactly by traversing the trees. A request for a tree model may use 1,000 traversal steps for each evaluation
-    /// that this option allows.
+    /// values are computed exactly by traversing the trees. For these models, 1,000 traversal steps count as one evaluation.
     /// </summary>
     /// <value>The default is 2,000,000.</value>
     [Range(1, 1_000_000_000)]

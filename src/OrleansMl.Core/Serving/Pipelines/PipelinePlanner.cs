@@ -107,7 +107,7 @@ public static class PipelinePlanner
                 reading.ReportKey(
                     "outputs",
                     name,
-                    $"'{value.Name}' exists only for the rows that ran its step, which is conditional; add a merge step that supplies a value for the other rows."
+                    $"'{value.Name}' comes from a conditional step, so rows that skip the step have no value; add a merge step that supplies a value for those rows."
                 );
         }
         return outputs;
@@ -195,7 +195,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 "",
                 "steps",
-                "no step uses a pipeline input; reference at least one as inputs.name."
+                "no step uses a pipeline input; refer to an input in at least one step, using the form 'inputs.name'."
             );
         return new ModelSignature
         {

@@ -39,7 +39,7 @@ internal sealed record PipelineStep : ModelCall
     [Text(Value, ValueLength)]
     public override IReadOnlyDictionary<string, string>? Inputs { get; init; }
 
-    [Key("The models, from the cheapest to the most reliable.", For = "cascade", Required = true)]
+    [Key("The models of the cascade, in the order in which they are tried. Put the cheapest first and the most reliable last.", For = "cascade", Required = true)]
     [Count(2, PipelineLimits.MaxMembers)]
     public IReadOnlyList<PipelineStage> Stages { get; init; } = [];
 
@@ -71,7 +71,7 @@ internal sealed record PipelineStep : ModelCall
     public IReadOnlyList<double>? Weights { get; init; }
 
     [Key(
-        "The values to merge, in order of preference. Each row gets the first value that was computed for that row.",
+        "The values to merge, in order of preference. Each row gets the first of these values that is available for it.",
         For = "merge",
         Required = true
     )]
@@ -99,7 +99,7 @@ internal sealed record PipelineStep : ModelCall
     [Range(-1e30, 1e30)]
     public double At { get; init; }
 
-    [Key("Factor applied first.", For = "scale")]
+    [Key("The factor by which the input is multiplied before the offset is added.", For = "scale")]
     [Range(-1e30, 1e30)]
     public double Multiply { get; init; } = 1;
 

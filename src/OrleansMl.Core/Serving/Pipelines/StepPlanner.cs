@@ -104,7 +104,7 @@ internal sealed class StepPlanner(
                     stage.Path,
                     "accept",
                     last
-                        ? "the last stage handles all remaining rows; remove its condition."
+                        ? "the last stage handles all remaining rows of the cascade; remove its condition."
                         : "expected a condition: without one, no row would reach the next stage."
                 );
             if (models.Read(stage) is not { } signature || Bind(stage, signature) is not { } inputs)
@@ -191,7 +191,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<bool>(
                 step.Path,
                 "first_of",
-                "some rows might have none of these values. End 'first_of' with a value that is computed for every row. Alternatively, list the outputs of both a 'when' step and its 'otherwise' step."
+                "some rows might have none of these values, because each value depends on a condition. End 'first_of' with a value that is computed for every row. Alternatively, list the outputs of both a 'when' step and its 'otherwise' step."
             );
         var name = step.Name;
         builder.Add(
@@ -387,7 +387,7 @@ internal sealed class StepPlanner(
         ?? reading.Refuse<RowSet>(
             path,
             key,
-            "no row can reach this step: it needs values both from rows that ran a conditional step and from rows that skipped it."
+            "no row can reach this step: its inputs come from opposite branches of a condition, and each row takes only one branch."
         );
 
     private static PlannedNode Node(string step, RowSet rows, IReadOnlyList<PlannedValue> inputs) =>

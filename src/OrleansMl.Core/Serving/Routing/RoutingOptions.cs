@@ -18,20 +18,20 @@ public sealed class RoutingOptions
     [Range(0.01, 60)]
     public double RefreshSeconds { get; set; } = 1;
 
-    /// <summary>Seconds for which a model's last known route is used while the route cannot be refreshed.</summary>
+    /// <summary>If a silo cannot refresh a model's route, it keeps using the cached one for this many seconds.</summary>
     /// <value>The default is 300.</value>
     [Range(1, 86_400)]
     public double StaleSeconds { get; set; } = 300;
 
     /// <summary>
-    /// Milliseconds that a request waits for a refresh when the cached route is older than twice <c>Routing:RefreshSeconds</c>. If the
-    /// refresh takes longer, the request uses the cached route.
+    /// Milliseconds that a request waits for an outdated route to be refreshed. If the refresh takes longer, the request uses the cached route.
+    /// A route counts as outdated after two refresh intervals (<c>Routing:RefreshSeconds</c>).
     /// </summary>
     /// <value>The default is 250.</value>
     [Range(1, 30_000)]
     public double WaitMilliseconds { get; set; } = 250;
 
-    /// <summary>Maximum models with a cached route; the least recently fetched routes are evicted first.</summary>
+    /// <summary>Maximum number of routes that a silo caches, one per model. The least recently fetched routes are evicted first.</summary>
     /// <value>The default is 10,000.</value>
     [Range(1, 10_000_000)]
     public int MaxRoutes { get; set; } = 10_000;

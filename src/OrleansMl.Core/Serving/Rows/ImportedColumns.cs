@@ -175,7 +175,7 @@ public static class ImportedColumns
             },
             width == 1
                 ? $"The column '{columns[0]}' was used for the model's only input '{input.Name}'."
-                : $"The model has no column names, so its input '{input.Name}' was filled in the order of {table.Name}: {Quote(columns)}. If it was trained on another order of columns, import the model with --columns."
+                : $"The model has no column names, so its input '{input.Name}' was filled with the columns of {table.Name} in this order: {Quote(columns)}. If the model was trained with a different column order, import the model with --columns."
         );
     }
 

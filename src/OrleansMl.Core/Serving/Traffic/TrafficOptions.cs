@@ -35,7 +35,7 @@ public sealed class TrafficOptions
     [Range(1, 1L << 40)]
     public long ShadowQueueBytes { get; set; } = 64L << 20;
 
-    /// <summary>Maximum concurrent shadow calls. A larger value keeps up with more traffic, but takes CPU from live requests.</summary>
+    /// <summary>Maximum number of shadow calls (copies of live requests) that run at once. A larger value keeps up with more traffic, but takes CPU from live requests.</summary>
     /// <value>The default is 1.</value>
     [Range(1, 256)]
     public int ShadowConcurrency { get; set; } = 1;

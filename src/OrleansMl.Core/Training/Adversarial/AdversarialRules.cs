@@ -46,13 +46,13 @@ internal static class AdversarialRules
         if (config.Online is not null)
             return "adversarial training cannot be combined with 'online'; remove one of them.";
         if (config.LearnsRepresentation)
-            return "adversarial training needs labels, which an output of type representation lacks; use it when you fine-tune the model with start_from.";
+            return "adversarial training needs labels, but an output of type 'representation' has none. Add adversarial training later, when you fine-tune the model with 'start_from'.";
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
-            return "adversarial training cannot be combined with the newton optimizer, which takes no batches; use adam.";
+            return "adversarial training cannot be combined with the newton optimizer, which does not train in batches; use adam.";
         if (changed.Length == 0)
-            return $"no input can change at epsilon {epsilon}. Adversarial training changes only images, numbers and vectors. An integer column changes only if epsilon times its standard deviation is at least 1. Raise epsilon, or remove this setting.";
+            return $"the attack cannot change any input at epsilon {epsilon}. Adversarial training changes only images, numbers and vectors. An integer column changes only if epsilon times its standard deviation is at least 1. Raise epsilon, or remove this setting.";
         if (epsilon >= 0.5 && changed.Any(input => input.Transform is ImageTransform))
-            return $"expected an epsilon below 0.5 for images, got {epsilon}, which can turn every image gray. Pixel values range from 0 to 1, so an epsilon of 8/255 is written as 0.031.";
+            return $"expected an epsilon below 0.5 for images, got {epsilon}. An attack that strong can turn every image gray. Pixel values range from 0 to 1, so an epsilon of 8/255 is written as 0.031.";
         return null;
     }
 }

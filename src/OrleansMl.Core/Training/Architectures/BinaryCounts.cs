@@ -15,7 +15,7 @@ internal sealed record BinaryCounts(long False, long True)
         if (stranger is not null || column.Splits.Any(s => s.ValuesTruncated))
             return column.Refuse<BinaryCounts>(
                 "type",
-                $"type binary requires a column of true/false or 0/1 values, but '{column.Name}' has {(stranger is null ? "too many distinct values" : $"the value {stranger}")}; use type: category or type: number."
+                $"type 'binary' requires a column of true/false or 0/1 values, but '{column.Name}' has {(stranger is null ? "too many distinct values" : $"the value {stranger}")}; use type: category or type: number."
             );
         return new BinaryCounts(Count(false), Count(true));
 

@@ -64,7 +64,7 @@ internal sealed class LayerStack
                 _reading.ReportKey(
                     _path,
                     "pool_size",
-                    $"the image is {Rows}×{Columns} before pooling layer {_layers.OfType<MaxPool2dLayer>().Count() + 1} and can't be pooled by {size}; shorten the 'channels' list, increase 'pool_every', or set 'pooling: none'."
+                    $"the image is {Rows}×{Columns} before pooling layer {_layers.OfType<MaxPool2dLayer>().Count() + 1} and is too small for a pooling window of size {size}. Shorten the 'channels' list, increase 'pool_every', or set 'pooling: none'."
                 );
             }
             _tooLarge = true;

@@ -51,7 +51,7 @@ public static class ProbabilisticTargets
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "column",
-                    $"'{input.Column}' is part of the label '{labels.Label}' and is not known at prediction time; remove the input."
+                    $"'{input.Column}' was generated together with the label '{labels.Label}', so it is not known at prediction time; remove the input."
                 );
         }
     }
@@ -69,7 +69,7 @@ public static class ProbabilisticTargets
 
             var columns = ColumnsOf(head, dataset);
             var training = columns is null
-                ? $"'{head.Column}' is trained on hard labels, because its probability columns do not match the output's classes."
+                ? $"'{head.Column}' is trained on hard labels, because the classes in the dataset's probabilistic labels differ from the model's classes."
                 : $"'{head.Column}' is trained on probabilistic labels.";
             yield return $"{training} Training, validation and cross-validation scores measure agreement with the label model, not true accuracy.";
 
@@ -78,7 +78,7 @@ public static class ProbabilisticTargets
                 .Select(p => $"'{p.Key}'")
                 .ToList();
             if (absent.Count > 0)
-                yield return $"No row is labeled {string.Join(" or ", absent)}, so the model cannot predict that. Add a labeling function or manual labels.";
+                yield return $"No row is labeled {string.Join(" or ", absent)}, and the model cannot predict a class that has no examples. Add a labeling function or manual labels.";
             if (labels.TestNote is { } note)
                 yield return note;
         }

@@ -90,7 +90,7 @@ internal static class ThresholdPlanner
                 reading.ReportKey(
                     $"output_features[{i}]",
                     "threshold",
-                    $"{columns.Dataset} has no validation rows to tune a threshold on; import the dataset with --validation 0.1, add cross_validation: 5, or set a fixed threshold."
+                    $"{columns.Dataset} has no validation rows to tune a threshold on; import the dataset with --validation 0.1, add 'cross_validation: 5', or set a fixed threshold."
                 );
         }
 

@@ -288,7 +288,7 @@ public static class TrainingPlanner
             reading.ReportKey(
                 "trainer.schedule",
                 "warmup_steps",
-                $"expected fewer warm-up steps than the total of {steps:N0} steps for {columns.TrainRows:N0} training rows, got {trainer.Schedule.WarmupSteps:N0}: the learning rate would never reach its peak."
+                $"expected fewer than {steps:N0} warm-up steps, got {trainer.Schedule.WarmupSteps:N0}. Training on {columns.TrainRows:N0} rows takes only {steps:N0} steps, so the learning rate would never reach its peak."
             );
         }
         if (trainer.EarlyStopping is not null && columns.ValidationRows == 0)

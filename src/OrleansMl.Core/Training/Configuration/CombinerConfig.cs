@@ -18,7 +18,7 @@ public sealed record CombinerConfig : DenseConfig
 
     /// <summary>The most training rows that a kernel model keeps.</summary>
     [Key(
-        "Maximum number of training rows that the model stores and compares each input with. Larger tables use the Nyström approximation.",
+        "Maximum number of training rows that a kernel model stores. The model predicts by comparing a new row with the stored rows. If there are more training rows, it uses the Nyström approximation.",
         For = "kernel"
     )]
     [Range(1, 8_000)]
@@ -34,7 +34,7 @@ public sealed record CombinerConfig : DenseConfig
 
     /// <summary>How often the distance is refitted.</summary>
     [Key(
-        "Rounds of metric learning, which gives the informative features more weight in the distance. With 0, all features count equally.",
+        "Number of rounds of metric learning. Metric learning gives informative features more weight when the kernel measures the distance between rows. With 0, all features count equally.",
         For = "kernel"
     )]
     [Range(0, 10)]

@@ -8,7 +8,7 @@ public sealed record ComputeConfig
 {
     /// <summary><c>auto</c>, <c>cpu</c> or <c>cuda</c>.</summary>
     [Key(
-        "The accelerator of the compute slot. With auto, a free GPU is used if there is one, and a CPU otherwise. Tree models always train on a CPU."
+        "The kind of device to train on. With 'auto', a free GPU is used if there is one, and a CPU otherwise. Tree models always train on a CPU."
     )]
     [Words("auto", "cpu", "cuda")]
     public string Accelerator { get; init; } = Accelerators.Auto;
@@ -22,7 +22,7 @@ public sealed record ComputeConfig
 
     /// <summary>Attempts that may fail before the run does.</summary>
     [Key(
-        "The limit on failed attempts, after which the run itself fails. An attempt does not count if its silo crashed or left the cluster."
+        "The run fails after this many failed attempts. An attempt does not count if its silo crashed or left the cluster."
     )]
     [Range(1, 100)]
     public int MaxAttempts { get; init; } = 3;

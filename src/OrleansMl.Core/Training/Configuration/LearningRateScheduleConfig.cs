@@ -31,7 +31,7 @@ public sealed record LearningRateScheduleConfig
 
     /// <summary>Step and Exponential: the factor.</summary>
     [Key(
-        "The factor by which the learning rate is multiplied: every step_epochs epochs for type step, and every epoch for type exponential.",
+        "The factor by which the learning rate is multiplied. The 'exponential' schedule applies it every epoch. The 'step' schedule applies it at the interval set by 'step_epochs'.",
         For = "step exponential"
     )]
     [Range(0, 1, Above = true)]

@@ -14,7 +14,7 @@ public sealed record OnlineConfig
 
     /// <summary>Where the first event stands.</summary>
     [Key(
-        "The starting position: earliest, latest, a timestamp such as 2026-01-31T08:00:00Z, or comma-separated positions, one per partition."
+        "Where to start reading the topic: 'earliest', 'latest' or a timestamp such as 2026-01-31T08:00:00Z. You can also give one position per partition, separated by commas."
     )]
     [Text("earliest, latest, a timestamp or partition positions", 1_000)]
     public string From { get; init; } = "earliest";
@@ -34,7 +34,7 @@ public sealed record OnlineConfig
 
     /// <summary>Events by which weights are compared.</summary>
     [Key(
-        "Number of events per evaluation window. If a window's loss is clearly worse than the best earlier window's, the best earlier weights are scored on the same events. If those weights do clearly better, the model is rolled back to them."
+        "Number of events per evaluation window. The run remembers the weights from its best window so far. If a later window has a clearly higher loss, the remembered weights are tested on that window's events. If those weights do clearly better, the model is rolled back to them."
     )]
     [Range(10, 100_000)]
     public int Window { get; init; } = 1_000;

@@ -32,7 +32,7 @@ public sealed record OptimizerConfig
     public double Momentum { get; init; }
 
     /// <summary>Sgd only.</summary>
-    [Key("Nesterov's momentum; needs momentum.", For = "sgd")]
+    [Key("Whether to use Nesterov momentum. Requires 'momentum' to be above 0.", For = "sgd")]
     public bool Nesterov { get; init; }
 
     /// <summary>Adam's first decay.</summary>
@@ -52,7 +52,7 @@ public sealed record OptimizerConfig
 
     /// <summary>Whether its state is kept with the version, and goes on.</summary>
     [Key(
-        "Whether the optimizer state is saved with the version and restored from start_from. Saving the state triples the size of the stored weights.",
+        "Whether to save the optimizer state with the model version, and to restore it when fine-tuning with 'start_from'. Saving the state triples the size of the stored weights.",
         For = Stepping
     )]
     public bool Keep { get; init; }

@@ -19,7 +19,7 @@ internal static class RepresentationRules
                 reading.ReportKey(
                     path,
                     "type",
-                    "a representation must be the only output; train the other outputs in a separate run, which can fine-tune this model with start_from."
+                    "a model that learns a representation cannot have other outputs. Train the other outputs in a second run that fine-tunes this model with 'start_from'."
                 );
             if (reading.Places.ContainsKey(path + ".column"))
                 reading.ReportKey(
@@ -51,7 +51,7 @@ internal static class RepresentationRules
                 reading.ReportKey(
                     "",
                     key,
-                    "this setting is not supported for outputs of type representation; remove it."
+                    "this setting is not supported for outputs of type 'representation'; remove it."
                 );
         }
     }

@@ -8,7 +8,7 @@ public sealed record StartConfig
 {
     /// <summary>The version: <c>fashion@7</c>, <c>fashion@champion</c>, or <c>fashion</c> for its champion, else its newest.</summary>
     [Key(
-        "The version to start from: a model name with a version number or alias. A name alone selects the champion, or the latest version if there is no champion."
+        "The version to start from: a model name with a version number or alias. A name alone selects the version with the alias 'champion'. If the model has no champion, its latest version is used."
     )]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public required string Model { get; init; }

@@ -43,7 +43,7 @@ public sealed record TrainerConfig
 
     /// <summary>When to stop early.</summary>
     [Key(
-        "Stop when a validation metric stops improving, and keep the best weights. By default, early stopping is on only if the dataset is small and epochs is not set."
+        "Stop when a validation metric stops improving, and keep the best weights. By default, early stopping is on only if the dataset is small and 'epochs' is not set."
     )]
     public EarlyStoppingConfig? EarlyStopping { get; init; }
 

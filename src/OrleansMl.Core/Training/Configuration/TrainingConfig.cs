@@ -26,13 +26,13 @@ public sealed record TrainingConfig : IUsesResources
     }
 
     /// <summary>Model that the version is registered under.</summary>
-    [Key("Model that the version is registered under.")]
+    [Key("The name under which the trained model is registered.")]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public required string Model { get; init; }
 
     /// <summary>What to train on.</summary>
     [Key(
-        "The training dataset. If no version is given, the latest version at run submission is used."
+        "The training dataset. By default, the run uses the version that is the latest when you submit it."
     )]
     [Text(
         "a dataset name, optionally with a version: fashion, fashion@3 or fashion@latest",
@@ -113,13 +113,13 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Which training rows are learnt from.</summary>
     [Key(
-        "The rows to train on: all, or only those added since the start_from version was trained."
+        "The rows to train on: all rows, or only new ones. A row is new if it was added after the model in 'start_from' was trained."
     )]
     public LearntRows Rows { get; init; }
 
     /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
     [Key(
-        "The number of earlier rows to replay alongside the new rows. The earlier rows are sampled equally from each class.",
+        "The number of earlier rows to mix in when training on new rows, so that the model does not forget them. The earlier rows are sampled equally from each class.",
         Unset = "the number of new rows, clamped to between 5,000 and 100,000; no rows are replayed if consolidation or distillation is used"
     )]
     [Range(0, 10_000_000)]
@@ -127,14 +127,14 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>How strongly weights that earlier rows need are held; 0: not at all.</summary>
     [Key(
-        "Strength of elastic weight consolidation, which preserves the weights important to earlier rows. A value of 0 disables consolidation."
+        "Strength of elastic weight consolidation (EWC). EWC reduces forgetting by penalizing changes to weights that were important in earlier training. A value of 0 disables consolidation."
     )]
     [Range(0, 1_000_000_000)]
     public double Consolidation { get; init; }
 
     /// <summary>How much the answers of the version that the training goes on from count beside the labels.</summary>
     [Key(
-        "The knowledge distillation weight: how much the predictions of the model in 'start_from' count relative to the labels. A value of 0 disables distillation."
+        "The weight of the knowledge distillation loss, relative to the loss on the labels. The teacher is the model in 'start_from'. A value of 0 disables distillation."
     )]
     [Range(0, 1_000)]
     public double Distillation { get; init; }
@@ -154,7 +154,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>When an alias moves; null: never.</summary>
     [Key(
-        "The conditions for moving an alias to the model version that this run registers. If omitted, no alias moves."
+        "Moves an alias, such as 'champion', to the newly trained version if that version passes your rules. If omitted, no alias moves."
     )]
     public PromotionConfig? Promotion { get; init; }
 

@@ -105,7 +105,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "trainer.optimizer",
                 "nesterov",
-                "Nesterov's momentum needs a momentum above 0, for example momentum: 0.9."
+                "Nesterov momentum requires 'momentum' to be above 0, for example momentum: 0.9."
             );
         }
         if (
@@ -137,7 +137,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "trainer.schedule",
                 "warmup_steps",
-                $"expected fewer than max_steps ({trainer.MaxSteps:N0}), got {trainer.Schedule.WarmupSteps:N0}: the learning rate would never reach its peak."
+                $"expected fewer warm-up steps than max_steps ({trainer.MaxSteps:N0}), got {trainer.Schedule.WarmupSteps:N0}: the learning rate would never reach its peak."
             );
         }
     }
@@ -187,7 +187,7 @@ internal static class TrainingConfigRules
             reading.ReportKey(
                 "",
                 key,
-                "this setting prevents forgetting of earlier rows when a run trains only on new rows. This run trains on all rows, so the setting does not apply. Add 'rows: new', or remove the setting."
+                "this setting keeps a model from forgetting old data when it is trained only on new rows. This run trains on all rows, so the setting does not apply. Add 'rows: new', or remove the setting."
             );
     }
 

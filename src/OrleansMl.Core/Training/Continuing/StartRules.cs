@@ -53,7 +53,7 @@ internal static class StartRules
                 "",
                 "rows",
                 start.Dataset is { } other
-                    ? $"{start.Version} was trained on {other}, so the new rows of {dataset.Id} cannot be determined; remove 'rows' to train on all rows."
+                    ? $"{start.Version} was trained on {other}, so there is no way to tell which rows of {dataset.Id} are new; remove 'rows' to train on all rows."
                     : $"the training dataset of {start.Version} is unknown; remove 'rows' to train on all rows."
             );
         else if (start.NewRowsOf(dataset) == 0)
@@ -113,7 +113,7 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 config.Consolidation > 0 ? "consolidation" : "distillation",
-                $"this setting keeps the new model's predictions close to those of {start.Version}, but the new model reuses none of that version's outputs. Give an output the same name that it has in that version, or remove the setting."
+                $"this setting keeps the new model's predictions close to those of {start.Version}, but the two models have no output in common. Use the same output name as in the earlier model, or remove the setting."
             );
         return new Continuation(start, weights, rates)
         {

@@ -79,7 +79,7 @@ public sealed class FitChecks(
             Figure =
                 $"the association between inputs and labels has a z-score of {significance:0.#} with the shift and {unshifted:0.#} without it",
             Advice =
-                "Check how the labels were joined to the inputs, for example for a header line or a dropped row, and import the dataset again.",
+                "Check how the labels were joined to the inputs: a header line or a dropped row can cause such a shift. Then import the dataset again.",
         };
     }
 

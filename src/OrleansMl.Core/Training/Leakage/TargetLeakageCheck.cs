@@ -12,7 +12,7 @@ internal static class TargetLeakageCheck
 
     /// <summary>The fix for a feature that a feature view computes from labels.</summary>
     public const string FeatureFix =
-        "If the feature is computed from labels, its window must end before the row's own label is known. Either set a gap in the feature view (for example 'gap: 1d'), or set 'available_at' to the column that records when each label arrived.";
+        "If the feature aggregates past labels, its time window must end before the label of the current row becomes known. Either set a gap in the feature view (for example 'gap: 1d'), or set 'available_at' to the column that records when each label arrived.";
 
     public static IReadOnlyList<TrainingWarning> Run(CheckedData data, RowSample sample)
     {

@@ -113,7 +113,7 @@ public static class BaselineNotes
             && judge.ConfidenceIntervals.TryGetValue(logLoss, out var interval)
             && interval.Low > judge.Baseline[logLoss]
         )
-            yield return $"The predicted probabilities of '{head.Name}' are worse than the baseline's on the {judge.Split} rows ({logLoss} {judge.Metrics[logLoss]:0.####}, baseline {judge.Baseline[logLoss]:0.####}): the model is overconfident or undertrained, or the classes have shifted.";
+            yield return $"The predicted probabilities of '{head.Name}' are worse than the baseline's on the {judge.Split} rows ({logLoss} {judge.Metrics[logLoss]:0.####}, baseline {judge.Baseline[logLoss]:0.####}). The model may be overconfident or undertrained, or the class distribution may have shifted.";
     }
 
     /// <summary>In each of the last epochs, and in the last one hardly less than before.</summary>
@@ -200,7 +200,7 @@ public static class BaselineNotes
             $"The model predicts '{head.Name}' no better than a baseline that always predicts {answer}, on the {Count(judge.Examples)} {judge.Split} rows ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)})";
 
         public string Luck(string answer) =>
-            $"The model predicts '{head.Name}' better than a baseline that always predicts {answer} ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}), but {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
+            $"The model predicts '{head.Name}' better than a baseline that always predicts {answer} ({Metric} {Figure(judge.Metrics)}, baseline {Figure(judge.Baseline)}). However, {Count(judge.Examples)} {judge.Split} rows are too few for the difference to be statistically significant.";
 
         private string Figure(IReadOnlyDictionary<string, double> metrics) =>
             metrics.TryGetValue(Metric, out var value) ? value.ToString("0.####") : "unknown";

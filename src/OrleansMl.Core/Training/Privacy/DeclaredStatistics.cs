@@ -24,7 +24,7 @@ internal static class DeclaredStatistics
             if (dataset.Policy is not null)
                 reading.ReportKey(
                     "dataset",
-                    $"'{dataset.Id.Name}' is private, so it can only be trained on with differential privacy; add a setting such as 'privacy: {{ epsilon: 1 }}'."
+                    $"'{dataset.Id.Name}' is private, so training on it requires differential privacy; add a setting such as 'privacy: {{ epsilon: 1 }}'."
                 );
             return dataset;
         }
@@ -92,7 +92,7 @@ internal static class DeclaredStatistics
                 reading.ReportKey(
                     path,
                     "column",
-                    $"private training takes the preprocessing of '{name}' from a public declaration, which is missing; add one under privacy.columns, such as {name}: {example}."
+                    $"private training cannot compute the range or values of column '{name}' from the data. Declare them under privacy.columns, such as {name}: {example}."
                 );
         }
     }

@@ -25,7 +25,7 @@ public sealed record PrivacyConfig
 
     /// <summary>Public ranges and values, by column name.</summary>
     [Key(
-        "Public ranges and values of columns, which replace their statistics in preprocessing.",
+        "The publicly known range or possible values of each column. Preprocessing uses these instead of statistics computed from the data.",
         Unset = "the declarations of a private dataset, else the dataset's statistics"
     )]
     [Count(1, PrivacyPolicy.MaxColumns, Keys = "column names")]

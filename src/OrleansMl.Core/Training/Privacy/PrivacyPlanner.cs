@@ -99,7 +99,7 @@ internal static class PrivacyPlanner
             return reading.Refuse<PrivacyGuarantee>(
                 "privacy",
                 "epsilon",
-                $"no noise level keeps {length.TotalSteps:N0} steps within epsilon {privacy.Epsilon} at delta {privacy.Delta}; raise epsilon or delta."
+                $"no noise level can guarantee epsilon {privacy.Epsilon} at delta {privacy.Delta} over {length.TotalSteps:N0} training steps; raise epsilon or delta."
             );
         }
     }
@@ -114,7 +114,7 @@ internal static class PrivacyPlanner
             if (layers.Any(layer => layer is BatchNorm1dLayer or BatchNorm2dLayer or ResidualLayer))
                 reading.ReportKey(
                     path,
-                    "batch normalization mixes the rows of a batch, which breaks differential privacy; use layer normalization or none, and a cnn instead of a resnet."
+                    "batch normalization mixes the rows of a batch, which breaks differential privacy; use layer normalization or no normalization. If the encoder is a resnet, replace it with a cnn."
                 );
         }
     }
@@ -199,7 +199,7 @@ internal static class PrivacyPlanner
         yield return $"Differential privacy: epsilon {guarantee.Epsilon} at delta {guarantee.Delta:0.##########} per row, with noise multiplier {guarantee.NoiseMultiplier:G3} over {guarantee.Steps:N0} steps.";
         yield return $"Not covered by differential privacy: {string.Join("; ", guarantee.NotCovered)}.";
         if (dataset.Policy is not null)
-            yield return "The dataset is private, so metrics contain noise, and are omitted for a split with few rows. Rows whose target is missing or not a declared class are skipped.";
+            yield return "The dataset is private, so metrics contain noise. A split with few rows gets no metrics. A row is skipped if its target is missing or is not one of the declared classes.";
         if (guarantee.Delta * rows >= 1)
             yield return $"The privacy guarantee is weak, because delta is too large for {rows:N0} training rows. Set privacy.delta below 1 / {rows:N0}.";
     }

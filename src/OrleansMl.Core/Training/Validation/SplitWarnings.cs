@@ -38,7 +38,7 @@ internal static class SplitWarnings
                 Warn(
                     TrainingWarningCodes.TemporalLeakage,
                     time,
-                    $"'{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}), but the {Scores(hasRandomHoldout, folds?.Time)} come from a split that ignores time, so they are probably too optimistic for later rows. {timeFix(time.Column)}"
+                    $"'{time.Target}' is autocorrelated along '{time.Column}' (correlation {time.Correlation:0.00}), but the {Scores(hasRandomHoldout, folds?.Time)} come from a split that ignores time. These scores are probably too optimistic for later rows. {timeFix(time.Column)}"
                 ),
             ];
 
@@ -54,7 +54,7 @@ internal static class SplitWarnings
             Warn(
                 TrainingWarningCodes.GroupLeakage,
                 group,
-                $"Rows with the same '{group.Column}' have similar '{group.Target}' (correlation {group.Correlation:0.00}) and occur on both sides of the split, so the {Scores(hasRandomHoldout, folds?.Group)} are probably too optimistic for a new '{group.Column}'. {groupFix(group.Column)}"
+                $"Rows with the same '{group.Column}' have similar '{group.Target}' (correlation {group.Correlation:0.00}) and occur on both sides of the split. As a result, the {Scores(hasRandomHoldout, folds?.Group)} are probably too optimistic for a new '{group.Column}'. {groupFix(group.Column)}"
             ),
         ];
     }

@@ -53,7 +53,7 @@ public sealed class DistanceDetector
         FitInputs(plan, reference);
         if (_inputs.Count == 0)
         {
-            _problems.Add($"{DistancePlan.Unavailable}: no input is left to compare.");
+            _problems.Add($"{DistancePlan.Unavailable}: none of the model's inputs can be used to measure the distance between rows.");
             return;
         }
 
@@ -111,11 +111,11 @@ public sealed class DistanceDetector
 
         if (unique.Count > 0)
             _problems.Add(
-                $"The out-of-distribution distance leaves out inputs whose values rarely repeat, such as free text and IDs: {ImportedColumns.Quote(unique)}."
+                $"Out-of-distribution detection ignores inputs whose values rarely repeat, such as free text and IDs: {ImportedColumns.Quote(unique)}."
             );
         if (beyondLimit.Count > 0)
             _problems.Add(
-                $"The out-of-distribution distance uses at most {MaxCoordinates} coordinates, and leaves out {ImportedColumns.Quote(beyondLimit)}."
+                $"Out-of-distribution detection supports at most {MaxCoordinates} input dimensions, so it ignores these inputs: {ImportedColumns.Quote(beyondLimit)}."
             );
     }
 

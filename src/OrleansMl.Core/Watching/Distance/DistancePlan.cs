@@ -63,7 +63,7 @@ public sealed record DistancePlan(
         }
         if (leftOut.Count > 0)
             problems.Add(
-                $"The out-of-distribution distance leaves out dates, optional inputs and inputs without a reference column: {ImportedColumns.Quote(leftOut)}."
+                $"Out-of-distribution detection ignores dates, optional inputs and inputs that the reference dataset lacks. Ignored inputs: {ImportedColumns.Quote(leftOut)}."
             );
         return new DistancePlan(reference, policy.ReferenceSplit, inputs, wanted.FalsePositiveRate);
     }

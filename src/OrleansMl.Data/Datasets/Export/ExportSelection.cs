@@ -65,7 +65,7 @@ internal sealed class ExportSelection
             {
                 if (!names.Add(name))
                     throw new InvalidInputException(
-                        $"{dataset.Id} cannot be exported as CSV: '{name}' is the name of both a column and a vector's element. Export it as Parquet."
+                        $"{dataset.Id} cannot be exported as CSV: expanding its vectors into columns would create a second column named '{name}'. Export it as Parquet."
                     );
             }
         }

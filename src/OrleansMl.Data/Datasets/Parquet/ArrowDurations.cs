@@ -42,7 +42,7 @@ internal static class ArrowDurations
             _ => "nanoseconds",
         };
         return column.Column.Kind is ColumnKind.Integer
-            ? $"'{column.Column.Name}' is a duration in an integer column, so its values were kept in {unit}, as in the file. Check that the dataset's other rows are also in {unit}. To convert the column to seconds, import all files again"
+            ? $"'{column.Column.Name}' holds durations, but the dataset stores this column as integers. Its values were kept in {unit}, as in the file. Check that the dataset's other rows are also in {unit}. To convert the column to seconds, import all files again"
             : $"'{column.Column.Name}' is a duration, in seconds";
     }
 

@@ -97,7 +97,7 @@ internal sealed class RecordReader : IDisposable
                     return null;
                 default:
                     problem =
-                        $"{_name}, line {Line}: expected a delimiter or the end of the line after a closing quote, got other text or the end of the file. Check for an unclosed quote. A quote inside a value must be doubled.";
+                        $"{_name}, line {Line}: a quoted field does not end correctly: expected a delimiter or the end of the line after a closing quote. Check for an unclosed quote. A quote inside a value must be doubled.";
                     return null;
             }
         }

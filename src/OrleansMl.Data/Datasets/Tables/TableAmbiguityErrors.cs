@@ -13,7 +13,7 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
         var comma = NumberText.ValueOf(cell.Text, NumberText.Comma);
         return Ask(
             FormattableString.Invariant(
-                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set decimal-mark=. to read {point}, or decimal-mark=, to read {comma}."
+                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set 'decimal-mark=.' to read {point}, or 'decimal-mark=,' to read {comma}."
             )
         );
     }

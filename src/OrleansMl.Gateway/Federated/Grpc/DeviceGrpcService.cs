@@ -179,7 +179,7 @@ internal sealed class DeviceGrpcService(
             {
                 if (!await requestStream.MoveNext(http.RequestAborted))
                     throw RequestException.Invalid(
-                        "No message was received. Expected the task, the update's hash and size, and its data."
+                        "No message was received. Expected a message that names the task and contains the update's hash, size and data."
                     );
                 var first = requestStream.Current;
                 if (!ArtifactId.TryParse(first.Sha256, null, out var content))

@@ -27,7 +27,7 @@ internal static class ManualLabelEndpoints
             .WithSummary("List the rows that the caller should label next")
             .TakesQuery(
                 "order",
-                "active (default), uncertainty, disagreement, diversity, random, test or overlap."
+                "The strategy for choosing the rows to label: active (default), uncertainty, disagreement, diversity, random, test or overlap."
             )
             .TakesQuery("count", CountText, JsonSchemaType.Integer);
         labeling
@@ -42,7 +42,7 @@ internal static class ManualLabelEndpoints
             .TakesQuery("count", CountText, JsonSchemaType.Integer)
             .TakesQuery(
                 "part",
-                "The part of the labeled rows to check for wrong labels; default 1. Each part has about 20,000 rows.",
+                "Labels are checked for mistakes in parts of about 20,000 rows. This parameter selects the part; default 1.",
                 JsonSchemaType.Integer
             );
         labeling
@@ -61,11 +61,11 @@ internal static class ManualLabelEndpoints
             .Needs(Permission.Train)
             .Audited("labeling.import", "labeling", "labeling")
             .WithSummary("Import labels from a CSV, Excel, JSON or Parquet file")
-            .TakesQuery("name", "The file's name, for messages.")
-            .TakesQuery("column", "The column that holds the labels; default label.")
+            .TakesQuery("name", "The file name to show in messages.")
+            .TakesQuery("column", "The column that holds the labels. Default: 'label'.")
             .TakesQuery(
                 "skip-unknown-rows",
-                "Whether to leave out lines for unknown rows instead of failing.",
+                "Whether to skip labels that match no row of the dataset. Otherwise, such a label fails the import.",
                 JsonSchemaType.Boolean
             )
             .TakesTableKeys()
@@ -76,7 +76,7 @@ internal static class ManualLabelEndpoints
             .WithSummary("Export the manual labels as CSV")
             .TakesQuery(
                 "resolved",
-                "Whether to export each row's final label instead of each person's.",
+                "Whether to export one final label per row instead of every annotator's label.",
                 JsonSchemaType.Boolean
             )
             .Produces<Stream>(StatusCodes.Status200OK, DatasetDownloads.CsvType);

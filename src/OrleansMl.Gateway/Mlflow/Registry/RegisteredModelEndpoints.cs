@@ -107,7 +107,7 @@ internal static class RegisteredModelEndpoints
             );
         }
         throw new InvalidInputException(
-            $"Cannot derive a unique OrleansMl model name from the MLflow name '{name}', because all numbered variants are taken. Change at least one letter (a to z) or digit in the name."
+            $"Cannot derive a unique OrleansMl model name from the MLflow name '{name}', because too many models have nearly the same name. Change at least one letter (a to z) or digit in the name."
         );
     }
 

@@ -47,7 +47,7 @@ internal static class ScheduleEndpoints
             )
             .TakesQuery(
                 "expected",
-                "The expected revision; the update applies only if it matches.",
+                "Update the schedule only if its current revision equals this value.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.Types);

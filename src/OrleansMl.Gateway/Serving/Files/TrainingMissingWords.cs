@@ -45,7 +45,7 @@ internal sealed class TrainingMissingWords(
                 null,
                 [],
                 [
-                    "the import options of the training data could not be loaded, so the file's units were not checked. If the training data was imported with --missing or --keep-words, score the file again with the same options",
+                    "the import options of the training data could not be loaded, so units in this file (such as %) were not compared with those used in training. If the training data was imported with --missing or --keep-words, score the file again with the same options",
                 ]
             );
         }

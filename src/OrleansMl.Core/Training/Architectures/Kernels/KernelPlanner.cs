@@ -33,7 +33,7 @@ internal static class KernelPlanner
             reading.ReportKey(
                 "combiner",
                 "type",
-                "a kernel model supports only passthrough or one_hot encoders, and a mean_squared or cross-entropy loss; remove the other encoders and losses, or use type: concat."
+                "a kernel model supports only passthrough or one_hot encoders. Its loss must be mean_squared or cross-entropy. Remove the other encoders and losses, or use type: concat."
             );
     }
 
@@ -42,7 +42,7 @@ internal static class KernelPlanner
         config.HasKernel
             ?
             [
-                "The model file contains the inputs of training rows, because a kernel model compares each new row with them. Share the file only with people who may see the data. To keep kernel models out of oml auto, pass --exclude-models kernel.",
+                "The model file contains the inputs of training rows, because a kernel model compares each new row with them. Share the file only with people who may see the data. To stop 'oml auto' from trying kernel models, pass --exclude-models kernel.",
             ]
             : [];
 

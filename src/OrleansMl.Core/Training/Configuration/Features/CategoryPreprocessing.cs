@@ -13,7 +13,7 @@ public sealed record CategoryPreprocessing : PreprocessingConfig
     public int MaxValues { get; init; } = 10_000;
 
     /// <summary>Training rows that a value needs.</summary>
-    [Key("Minimum number of training rows for a value to enter the vocabulary.")]
+    [Key("A value must occur in at least this many training rows to enter the vocabulary.")]
     [Range(1, 1_000_000_000)]
     public long MinCount { get; init; } = 1;
 }

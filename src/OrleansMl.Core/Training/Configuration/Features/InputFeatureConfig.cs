@@ -14,7 +14,7 @@ public sealed record InputFeatureConfig
 
     /// <summary>Its name.</summary>
     [Key(
-        "The feature's name. The served model uses this name for the corresponding input. The names of the model weights that belong to this feature also start with this name."
+        "The feature's name. The served model uses this name for the corresponding input. It is also used as a prefix in the names of the feature's weights."
     )]
     [Text(
         "a name of 1 to 64 ASCII letters, digits, '_' and '-', beginning with a letter or '_' (if the column has another name, write for example { name: buero, column: Büro })",

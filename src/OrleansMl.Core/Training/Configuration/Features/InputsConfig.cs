@@ -16,7 +16,7 @@ public sealed record InputsConfig
 
     /// <summary>Whether remarks and lists of tags are inputs, too.</summary>
     [Key(
-        "If true, free-text columns (several words, nearly unique per row) become inputs of type text, and tag lists become inputs of type tags. If false, free text is excluded and tag lists are treated as categories."
+        "If true, free-text columns become 'text' inputs, and tag lists become 'tags' inputs. A column counts as free text if its values have several words and rarely repeat. If false, free text is excluded and tag lists are treated as categories."
     )]
     public bool Text { get; init; }
 }

@@ -12,7 +12,7 @@ public sealed record NumberLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "The error at which the loss changes from squared to absolute, in units of the scaled target.",
+        "The Huber loss is quadratic for errors below this value and linear above it. Errors are measured after the target is scaled.",
         Name = "delta",
         For = "huber"
     )]

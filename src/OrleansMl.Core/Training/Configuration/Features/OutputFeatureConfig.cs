@@ -17,7 +17,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>Its name. Metrics are named after it, and in a promotion rule '-' is a minus.</summary>
     [Key(
-        "The feature's name. The served model's output has the same name. The names of the feature's parameters use it as a prefix. With several outputs, metric names start with this name, as in label_accuracy."
+        "The feature's name. The served model's output has the same name. That name is also used as a prefix for the output's weights. With several outputs, metric names start with this name, as in label_accuracy."
     )]
     [Text(
         "a name of 1 to 64 ASCII letters, digits and '_', beginning with a letter or '_' (if the column has another name, write for example { name: groesse, column: Größe })",
@@ -71,7 +71,7 @@ public sealed record OutputFeatureConfig
 
     /// <summary>The positive class of a category with two classes; null: it is chosen from the labels and their counts.</summary>
     [Key(
-        "The positive class of a binary target, used by threshold, precision, recall, f1 and pr_auc.",
+        "The positive class of a binary target. The decision threshold and the metrics precision, recall, f1 and pr_auc refer to this class.",
         For = "category",
         Unset = "the class named true, yes or 1 if there is one; otherwise the rarer class"
     )]

@@ -21,7 +21,7 @@ public sealed record TagPreprocessing : PreprocessingConfig
     public int MaxValues { get; init; } = 100;
 
     /// <summary>Training rows that a tag needs.</summary>
-    [Key("Minimum number of training rows for a tag to be kept.")]
+    [Key("A tag must occur in at least this many training rows to be kept.")]
     [Range(1, 1_000_000_000)]
     public long MinCount { get; init; } = 2;
 

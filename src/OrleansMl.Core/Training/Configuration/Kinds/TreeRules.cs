@@ -23,7 +23,7 @@ internal static class TreeRules
             reading.ReportKey(
                 "trees",
                 "bagging_fraction",
-                $"{trees.BaggingFraction} of {trainRows:N0} training rows is less than one row per tree; use a larger fraction."
+                $"sampling a fraction of {trees.BaggingFraction} from {trainRows:N0} training rows gives less than one row per tree; use a larger fraction."
             );
     }
 
@@ -43,7 +43,7 @@ internal static class TreeRules
             reading.ReportKey(
                 "trees",
                 Constraints,
-                $"'{input.Column}' is a category, and LightGBM does not support monotone constraints on categories, which have no order; remove the constraint, or make the input a number."
+                $"'{input.Column}' is a category, so its values have no order. LightGBM does not support monotone constraints on categories; remove the constraint, or make the input a number."
             );
 
         // These objectives refit each leaf after the tree is grown, which could break the constraint.

@@ -80,7 +80,7 @@ public sealed record TreesConfig
 
     /// <summary>Rows of a group of categories.</summary>
     [Key(
-        "Minimum number of training rows per group of categories when a tree splits on a categorical input."
+        "To split on a categorical input, a tree divides the categories into groups. Each group must have at least this many training rows."
     )]
     [Range(1, 1_000_000_000)]
     public int MinDataPerGroup { get; init; } = 100;
