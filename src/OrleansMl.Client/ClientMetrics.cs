@@ -26,19 +26,19 @@ internal sealed class ClientMetrics(string transport)
     private static readonly Counter<long> HedgesSent = Meter.CreateCounter<long>(
         "oml.client.hedges",
         "{request}",
-        "Hedged requests, sent while a slow request is pending."
+        "The number of hedged requests, which are extra copies of slow requests."
     );
 
     private static readonly Counter<long> HedgesWon = Meter.CreateCounter<long>(
         "oml.client.hedges.won",
         "{request}",
-        "Hedged requests that responded first."
+        "The number of hedged requests that finished before the original request."
     );
 
     private static readonly Counter<long> Circuits = Meter.CreateCounter<long>(
         "oml.client.circuits.opened",
         "{circuit}",
-        "Circuits opened for unresponsive endpoints."
+        "The number of times that the circuit breaker opened because an endpoint did not respond."
     );
 
     private readonly KeyValuePair<string, object?> _transport = new("transport", transport);

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// Generates IDs that sort by creation time (ULIDs). Each ID has 26 lowercase characters, which encode a 48-bit timestamp in milliseconds
-/// and 80 random bits in Crockford's base 32. The IDs are valid as run names and command IDs.
+/// Generates IDs that sort by creation time (ULIDs). Each ID has 26 lowercase characters in Crockford's base 32. An ID consists of a 48-bit
+/// timestamp in milliseconds, followed by 80 random bits. The IDs are valid as run names and command IDs.
 /// </summary>
 public static class CommandId
 {

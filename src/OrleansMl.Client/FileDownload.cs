@@ -81,7 +81,7 @@ internal sealed class FileDownload(GatewayTransport transport, GatewayCall call,
             throw new OrleansMlException(
                 response.StatusCode,
                 OrleansMlErrorCodes.UnexpectedAnswer,
-                $"{_call} returned content with SHA-256 {hash}, expected {expected ?? "an ETag with that hash"}."
+                $"The download failed verification. {_call} returned content with SHA-256 {hash}, expected {expected ?? "the same hash in an ETag header"}."
             );
     }
 }

@@ -184,7 +184,7 @@ internal sealed class GatewayTransport : IDisposable
             throw new OrleansMlException(
                 null,
                 OrleansMlErrorCodes.Timeout,
-                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. The request may have been executed. If you retry, use the same ID so that the change is not applied twice.",
+                $"{state.Call} timed out after {Retries.Count(state.Tries)}: {state.LastFailure}. The request may have been executed. If you retry, use the same ID as in this request, so that the change is not applied twice.",
                 innerException: e
             );
         }

@@ -90,7 +90,7 @@ public interface IOrleansMlClient
     IModelClient Model(string name, string? reference = null);
 
     /// <inheritdoc cref="OrleansMlClient.Model{TIn, TOut}(string, string?)"/>
-    [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
+    [RequiresDynamicCode("Generates code at run time to access the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     TypedModel<TIn, TOut> Model<TIn, TOut>(string name, string? reference = null);
 

@@ -23,9 +23,9 @@ using OrleansMl.Contracts.Operations;
 namespace OrleansMl.Client;
 
 /// <summary>
-/// A typed client for a cluster's gateways. Create one client and share it, because the client is thread-safe and pools its connections. A
-/// call that gets no response is retried, starting with the next endpoint. Each command carries an idempotency key, so a retry never
-/// executes the command twice.
+/// A typed client for a cluster's gateways. Create one client and share it, because the client is thread-safe and pools its connections. If
+/// an endpoint does not respond, the client retries the call at the next endpoint. Each command carries an idempotency key, so a retry
+/// never executes the command twice.
 /// </summary>
 /// <example>
 /// <code>
@@ -146,8 +146,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// <summary>Returns a client that requests predictions from one model.</summary>
     /// <param name="name">The model's name.</param>
     /// <param name="reference">
-    /// The version, given as a version number, an alias or <c>latest</c>. The default is the version with the alias <c>champion</c>, or the
-    /// newest version if that alias is not set.
+    /// The version, given as a version number, an alias or <c>latest</c>. By default, the model's traffic policy chooses the version.
+    /// A model without a traffic policy uses the alias <c>champion</c>. If that alias is not set either, the newest version is used.
     /// </param>
     public ModelClient Model(string name, string? reference = null) =>
         new(_transport, _inference, Models, name, reference);
@@ -161,7 +161,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the model's traffic policy chooses the
     /// version.
     /// </param>
-    [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
+    [RequiresDynamicCode("Generates code at run time to access the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public TypedModel<TIn, TOut> Model<TIn, TOut>(string name, string? reference = null) =>
         _inference.Model<TIn, TOut>(name, reference);
@@ -174,8 +174,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// <summary>Gets metrics over time, such as a model's requests, errors and latency.</summary>
     /// <param name="scope">The kind of resource whose metrics are returned.</param>
     /// <param name="name">
-    /// The name of the model, silo or project. If the name is null, the result covers every one that the caller may read and that has
-    /// metrics in the time range.
+    /// The name of the model, silo or project. Pass null to get all resources of that kind that you may read. Resources without metrics in
+    /// the time range are then left out.
     /// </param>
     /// <param name="range">How far back the history reaches.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

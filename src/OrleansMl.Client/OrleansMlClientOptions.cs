@@ -24,8 +24,9 @@ public sealed class OrleansMlClientOptions
     public EndpointDiscovery Discovery { get; set; }
 
     /// <summary>
-    /// How old the endpoint list may become before the next call refreshes it in the background. The default refresh interval is 5 s, which
-    /// is about the time that a silo takes to join the cluster. A failed call refreshes the endpoint list immediately.
+    /// How often the endpoint list is refreshed. Once this interval has passed, the next call triggers a refresh in the background. The
+    /// default refresh interval is 5 s, which is about the time that a silo takes to join the cluster. A failed call refreshes the endpoint
+    /// list immediately.
     /// </summary>
     public TimeSpan DiscoveryInterval { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -33,9 +34,9 @@ public sealed class OrleansMlClientOptions
     public string? ApiKey { get; set; }
 
     /// <summary>
-    /// The timeout for one call, including all attempts. The default timeout is 60 s, at least twice the time that the cluster is expected
-    /// to need to detect and replace a failed silo. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open
-    /// event stream is limited only by <see cref="StreamIdleTimeout"/>.
+    /// The timeout for one call, including all attempts. The default timeout is 60 s. The cluster should need at most half that time to
+    /// detect and replace a failed silo. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open event stream
+    /// is limited only by <see cref="StreamIdleTimeout"/>.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
 
@@ -49,8 +50,8 @@ public sealed class OrleansMlClientOptions
     public TimeSpan TransferTimeout { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// The idle time after which an event stream is considered dead and reopened. The default idle timeout is 45 s, three times the 15 s
-    /// interval at which gateways send a heartbeat.
+    /// The idle time after which an event stream is considered dead and reopened. The default idle timeout is 45 s. Gateways send a
+    /// heartbeat every 15 s, so the default corresponds to three missed heartbeats.
     /// </summary>
     public TimeSpan StreamIdleTimeout { get; set; } = TimeSpan.FromSeconds(45);
 
@@ -67,8 +68,8 @@ public sealed class OrleansMlClientOptions
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// The maximum retry delay. If a server's <c>Retry-After</c> header requests a delay longer than the maximum retry delay, the server's
-    /// delay applies. The default maximum delay is 5 s.
+    /// The maximum retry delay. The client waits longer only if the server asks it to with a <c>Retry-After</c> header. The default maximum
+    /// delay is 5 s.
     /// </summary>
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(5);
 

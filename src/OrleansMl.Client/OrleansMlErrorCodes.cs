@@ -22,8 +22,8 @@ public static class OrleansMlErrorCodes
     public const string Overloaded = "overloaded";
 
     /// <summary>
-    /// The rate limit of the API key, the model or the caller's address was reached. Before throwing, the client waits for
-    /// <c>Retry-After</c> and retries, unless the wait would exceed the call's timeout.
+    /// The rate limit of the API key, the model or the caller's address was reached. The client first retries after the delay given in the
+    /// <c>Retry-After</c> header. If that delay would exceed the call's timeout, the client throws without waiting.
     /// </summary>
     public const string RateLimited = "rate_limited";
 
@@ -36,12 +36,15 @@ public static class OrleansMlErrorCodes
     /// <summary>No response arrived in time, but the cluster may have executed the command anyway.</summary>
     public const string Timeout = "timeout";
 
-    /// <summary>A task that the client waited for failed or was cancelled.</summary>
+    /// <summary>The client was waiting for a task, and that task failed or was cancelled.</summary>
     public const string TaskFailed = "task_failed";
 
     /// <summary>A request in a gRPC stream failed. The streaming protocol provides an error message but no specific error code.</summary>
     public const string StreamedError = "streamed_error";
 
-    /// <summary>The response is not from a gateway: another server is listening at the address.</summary>
+    /// <summary>
+    /// The client received a response that it cannot use. For example, the server is not an OrleansMl gateway, or a download has the wrong
+    /// checksum.
+    /// </summary>
     public const string UnexpectedAnswer = "unexpected_answer";
 }

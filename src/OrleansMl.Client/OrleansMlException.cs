@@ -39,7 +39,9 @@ public sealed class OrleansMlException : Exception
     /// <summary>A stable, machine-readable error code. For the list of error codes, see docs/reference/http-api.md and <see cref="OrleansMlErrorCodes"/>.</summary>
     public string Code { get; }
 
-    /// <summary>A stable identifier of the error's cause that is more specific than <see cref="Code"/>, or null if the gateway provides no such identifier.</summary>
+    /// <summary>
+    /// A stable identifier of the error's cause, more specific than <see cref="Code"/>. The reason is null if the gateway did not send one.
+    /// </summary>
     public string? Reason { get; init; }
 
     /// <summary>The delay that the cluster requested before a retry, or null if the cluster requested no delay.</summary>

@@ -15,7 +15,7 @@ internal sealed class StreamRetry(GatewayTransport transport, string what)
         var options = transport.Options;
         if (_broken >= options.MaxRetries)
             throw new OrleansMlException(
-                $"{what}: the stream was interrupted {_broken + 1} times without new events; last error: {failure}."
+                $"{what}: the stream was interrupted {_broken + 1} times in a row and delivered no new events. Last error: {failure}."
             );
         var delay = transport.Backoff(_broken);
         _broken++;

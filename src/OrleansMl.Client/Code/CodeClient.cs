@@ -24,7 +24,10 @@ public sealed class CodeClient : ICodeClient
 
     internal CodeClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Uploads a file or a folder. The upload of a folder leaves out hidden files, caches, virtual environments and files that match <c>.omlignore</c>.</summary>
+    /// <summary>
+    /// Uploads a file or a folder. Hidden files, caches and virtual environments inside a folder are skipped, as is anything listed in
+    /// <c>.omlignore</c>.
+    /// </summary>
     /// <exception cref="FileNotFoundException">The path does not exist.</exception>
     /// <exception cref="OrleansMlException">The caller lacks permission to run code, the code is too large, or the cluster did not respond.</exception>
     public async Task<CodeUpload> UploadAsync(
@@ -62,8 +65,8 @@ public sealed class CodeClient : ICodeClient
     ) => SubmitAsync("script", path, options ?? new ScriptOptions(), cancellationToken);
 
     /// <summary>
-    /// Uploads a Jupyter notebook, or a folder with one, and submits a task that runs it. The task saves the executed notebook as the
-    /// output file <see cref="NotebookTasks.ExecutedFile"/>.
+    /// Uploads a Jupyter notebook, or a folder that contains a notebook, and submits a task to run the notebook. The task saves the
+    /// executed notebook as the output file <see cref="NotebookTasks.ExecutedFile"/>.
     /// </summary>
     /// <exception cref="OrleansMlException">The caller lacks permission to run code, the notebook or an option is invalid, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> SubmitNotebookAsync(
@@ -72,7 +75,9 @@ public sealed class CodeClient : ICodeClient
         CancellationToken cancellationToken = default
     ) => SubmitAsync(NotebookTasks.Kind, path, options ?? new NotebookOptions(), cancellationToken);
 
-    /// <summary>Reads the output that a script or notebook has written so far, over all its attempts.</summary>
+    /// <summary>
+    /// Reads the output that a script or notebook has written so far. If the task was retried, the output of earlier attempts is included.
+    /// </summary>
     /// <exception cref="OrleansMlException">The task does not exist, or the cluster did not respond.</exception>
     public IAsyncEnumerable<TaskLogPage> ReadLogsAsync(
         string work,

@@ -6,8 +6,8 @@ namespace OrleansMl.Client.Code;
 public record CodeRunOptions
 {
     /// <summary>
-    /// The file to run, as a path within the uploaded folder. The default entry file is the folder's <c>main.py</c> or <c>__main__.py</c>,
-    /// or the uploaded file if you upload a single file.
+    /// The file to run, as a path within the uploaded folder. The default is <c>main.py</c> or <c>__main__.py</c>. If you upload only one
+    /// file, that file runs.
     /// </summary>
     public string? Entry { get; init; }
 
@@ -15,17 +15,20 @@ public record CodeRunOptions
     public JsonObject Parameters { get; init; } = [];
 
     /// <summary>
-    /// The datasets that the code reads, as a map from a name that you choose to a dataset version such as <c>orders@3</c>. Each dataset is
-    /// written as <c>NAME.parquet</c> to the folder that the environment variable <c>OML_DATA_DIR</c> names.
+    /// The datasets that the code reads. Each key is a name of your choice, and each value is a dataset version such as <c>orders@3</c>.
+    /// Your code finds each dataset at <c>$OML_DATA_DIR/NAME.parquet</c>.
     /// </summary>
     public IReadOnlyDictionary<string, string> Datasets { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The name of a column to add to each dataset, which holds the row's split (train, validation or test). If the name is null, no column is added.</summary>
+    /// <summary>
+    /// The name of an extra column to add to each dataset. This column holds the row's split: train, validation or test. If the name is
+    /// null, no column is added.
+    /// </summary>
     public string? SplitColumn { get; init; }
 
     /// <summary>
-    /// The name of the environment in which the code runs, one of those that the cluster's operator has configured. The default is the
+    /// The name of the environment in which the code runs. The cluster's operator defines the available environments. The default is the
     /// environment named <c>default</c>.
     /// </summary>
     public string? Environment { get; init; }
@@ -33,7 +36,7 @@ public record CodeRunOptions
     /// <summary>The type of device on which the code runs: <c>cpu</c> (the default), <c>cuda</c> or <c>auto</c>.</summary>
     public string? Accelerator { get; init; }
 
-    /// <summary>The labels that a silo must have to be chosen to run the code.</summary>
+    /// <summary>Restricts where the code runs: only silos with these labels are used.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace OrleansMl.Client.Code;
 
 /// <summary>
-/// Options for running a Jupyter notebook. The values in <see cref="CodeRunOptions.Parameters"/> are assigned in a new cell, which is
-/// inserted after the cell tagged <c>parameters</c>.
+/// Options for running a Jupyter notebook. To pass in <see cref="CodeRunOptions.Parameters"/>, the task inserts a cell that sets them as
+/// variables. The new cell goes after the cell tagged <c>parameters</c>.
 /// </summary>
 public sealed record NotebookOptions : CodeRunOptions
 {
@@ -15,7 +15,7 @@ public sealed record NotebookOptions : CodeRunOptions
     public NotebookOptions(CodeRunOptions shared)
         : base(shared) { }
 
-    /// <summary>The Jupyter kernel's name. The default is the kernel that the notebook names, or <c>python3</c> if the notebook names no kernel.</summary>
+    /// <summary>The Jupyter kernel's name. The default comes from the notebook's metadata, with <c>python3</c> as the fallback.</summary>
     public string? Kernel { get; init; }
 
     /// <summary>The time limit of each cell, rounded up to seconds. By default, only the time limit of the whole task applies.</summary>

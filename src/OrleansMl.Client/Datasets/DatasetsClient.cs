@@ -20,8 +20,8 @@ public sealed class DatasetsClient : IDatasetsClient
     /// </summary>
     /// <param name="name">The name of a new or existing dataset.</param>
     /// <param name="paths">
-    /// The paths of the local files to import. For IDX files, the file names must show which files hold images or labels, and which belong
-    /// to the training or test split.
+    /// The paths of the local files to import. The name of an IDX (MNIST) file must indicate both its content (images or labels) and its
+    /// split (training or test).
     /// </param>
     /// <param name="options">
     /// The import options: file format, splits, column types and append mode. If the options have no command ID, the client generates one
@@ -106,8 +106,8 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="cancellationToken">Cancels the download and removes the incomplete file.</param>
     /// <returns>The file's size in bytes.</returns>
     /// <exception cref="OrleansMlException">
-    /// The split is empty, or CSV was requested for vectors or images (<c>invalid_input</c>). The exception is also thrown if the version
-    /// does not exist or the cluster does not respond.
+    /// The split is empty, or you requested CSV for a dataset that contains vectors or images (<c>invalid_input</c>). The exception is also
+    /// thrown if the version does not exist or the cluster does not respond.
     /// </exception>
     public Task<long> ExportAsync(
         string name,
@@ -133,8 +133,8 @@ public sealed class DatasetsClient : IDatasetsClient
     }
 
     /// <summary>
-    /// Generates expectations (data validation rules) from the rows of a dataset version. The result is YAML that you can review and save,
-    /// so that new rows are validated.
+    /// Generates expectations (data validation rules) from the rows of a dataset version. The rules are returned as YAML for you to review.
+    /// To validate future imports against the rules, pass the YAML to <c>ExpectAsync</c>.
     /// </summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version number, or null for the newest version.</param>
@@ -201,14 +201,20 @@ public sealed class DatasetsClient : IDatasetsClient
         CancellationToken cancellationToken = default
     ) => Path(name).Add("privacy").GetAsync<DatasetPrivacy>(cancellationToken);
 
-    /// <summary>Makes the rows of a private dataset readable again. The record of the privacy budget spent so far is kept.</summary>
+    /// <summary>
+    /// Turns off differential privacy for a dataset, so that its rows can be read again. The dataset remembers how much of its privacy
+    /// budget was spent.
+    /// </summary>
     /// <exception cref="OrleansMlException">The dataset has never been private, or the cluster did not respond.</exception>
     public Task<DatasetPrivacy> LiftPrivacyAsync(
         string name,
         CancellationToken cancellationToken = default
     ) => Path(name).Add("privacy").DeleteAsync<DatasetPrivacy>(cancellationToken);
 
-    /// <summary>Blocks a dataset version. If later versions contain the blocked version's rows, a new version is created without those rows.</summary>
+    /// <summary>
+    /// Blocks a dataset version, so that training and scoring do not use its rows. If later appends have inherited those rows, the dataset
+    /// gets a new version without them.
+    /// </summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>
     /// <param name="reason">The reason, which is stored with the decision.</param>

@@ -4,8 +4,7 @@ using OrleansMl.Contracts.Experiments;
 namespace OrleansMl.Client.Experiments;
 
 /// <summary>
-/// Lists experiments and compares their runs. An experiment's runs can be runs logged by MLflow clients, the cluster's own training runs,
-/// or trials of a hyperparameter search.
+/// Lists experiments and compares their runs. A run can come from an MLflow client, from training on the cluster, or from a hyperparameter search.
 /// </summary>
 public sealed class ExperimentsClient : IExperimentsClient
 {

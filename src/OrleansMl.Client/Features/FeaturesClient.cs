@@ -3,7 +3,10 @@ using OrleansMl.Contracts.Features;
 
 namespace OrleansMl.Client.Features;
 
-/// <summary>Manages feature views. A feature view provides the same feature values to training and serving, by entity key and time.</summary>
+/// <summary>
+/// Manages feature views. A feature view provides the same feature values to training and serving. Values are looked up by entity key and
+/// time.
+/// </summary>
 public sealed class FeaturesClient : IFeaturesClient
 {
     private const string Root = "api/v1/features";
@@ -33,7 +36,10 @@ public sealed class FeaturesClient : IFeaturesClient
     }
 
     /// <summary>Lists feature views, newest first.</summary>
-    /// <param name="search">The words to search for in each feature view's name, features, keys, description and owner, or null to list all feature views.</param>
+    /// <param name="search">
+    /// The words to search for, or null to list all feature views. The search covers each view's name, features, keys, description and
+    /// owner.
+    /// </param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -64,7 +70,9 @@ public sealed class FeaturesClient : IFeaturesClient
             .GetAsync<FeatureViewSnapshot>(cancellationToken);
 
     /// <summary>Reads the features of a set of entities. All values come from the same snapshot of the feature store.</summary>
-    /// <param name="features">The features to read, such as <c>carriers</c> for all features of that feature view, or <c>carriers:late_share</c> for one feature.</param>
+    /// <param name="features">
+    /// The features to read. Name a whole feature view, such as <c>carriers</c>, or a single feature, such as <c>carriers:late_share</c>.
+    /// </param>
     /// <param name="rows">The entities to read, each given as a map from key name to key value.</param>
     /// <param name="at">The point in time for which to read the values, or null for the current time.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -91,7 +99,9 @@ public sealed class FeaturesClient : IFeaturesClient
             );
 
     /// <summary>Deletes a feature view.</summary>
-    /// <exception cref="OrleansMlException">A served model or another feature view still uses the feature view (<c>conflict</c>), or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">
+    /// The view is still in use by a served model or by another view (<c>conflict</c>), or the cluster did not respond.
+    /// </exception>
     public async Task DeleteAsync(string view, CancellationToken cancellationToken = default)
     {
         await _transport.At(Root).Add(view).DeleteAsync(cancellationToken);

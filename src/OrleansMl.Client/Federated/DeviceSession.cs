@@ -19,7 +19,10 @@ namespace OrleansMl.Client.Federated;
 /// </example>
 public sealed class DeviceSession
 {
-    /// <summary>The name under which the device store keeps the device's secret, which consists of 32 random bytes. Anyone who has the secret can act as the device.</summary>
+    /// <summary>
+    /// The name of the store entry that holds the device's secret. The secret consists of 32 random bytes. Anyone who has the secret can
+    /// act as the device.
+    /// </summary>
     public const string SecretEntry = "secret";
 
     private const int SecretBytes = 32;
@@ -176,7 +179,10 @@ public sealed class DeviceSession
         }
     }
 
-    /// <summary>Takes part in training rounds until cancelled. Between check-ins, the device waits as long as the cluster requests.</summary>
+    /// <summary>
+    /// Takes part in training rounds until cancelled. The device repeatedly checks in to ask for work, and the cluster tells it how long to
+    /// wait between check-ins.
+    /// </summary>
     /// <param name="training">The delegate that trains on the device's examples.</param>
     /// <param name="onRound">Receives the outcome of each check-in.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>

@@ -15,28 +15,33 @@ public sealed record DeviceSessionOptions
     public IDeviceStore Store { get; init; } = new MemoryDeviceStore();
 
     /// <summary>
-    /// Whether the store also keeps the last round's weights (a file as large as the model), so that the next round downloads only the
-    /// changes. The weights are kept by default.
+    /// Whether the device saves each round's weights, so that it only has to download the changes in the next round. The saved file is as
+    /// large as the model. The weights are kept by default.
     /// </summary>
     public bool KeepWeights { get; init; } = true;
 
     /// <summary>The federated job to take part in, or null to take part in any job that accepts the device.</summary>
     public string? Job { get; init; }
 
-    /// <summary>Labels by which jobs select devices, such as <c>platform</c>: <c>android</c>. A device can have at most 16 labels.</summary>
+    /// <summary>
+    /// Labels that describe the device, such as <c>platform: android</c>. Jobs use these labels to select devices. A device can have at
+    /// most 16 labels.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
 
     /// <summary>The token that lets a new device register. No token is needed if the device connects over loopback or the server allows open registration.</summary>
     public string? EnrolmentToken { get; init; }
 
-    /// <summary>The attestation with which the device's platform certifies that the app is genuine. Set the attestation if the cluster's operator verifies attestations.</summary>
+    /// <summary>
+    /// Proof from the device's platform that the app is genuine. Set this property if the cluster is configured to check such proof.
+    /// </summary>
     public string? Attestation { get; init; }
 
     /// <summary>
     /// How long one request waits for work (long polling), 0 to 60 s. While a request waits, the device gets a task as soon as a round
-    /// opens. With the default of 0, the device holds no connection open, which suits phones, and checks in again at the time that the
-    /// server specifies.
+    /// opens. With the default of 0, the device holds no connection open, which suits phones. Instead, the server tells the device when to
+    /// check in again.
     /// </summary>
     [JsonIgnore]
     public TimeSpan LongPollTimeout
@@ -47,17 +52,17 @@ public sealed record DeviceSessionOptions
 
     /// <summary>
     /// How long one request waits for work (long polling), 0 to 60 s. While a request waits, the device gets a task as soon as a round
-    /// opens. With the default of 0, the device holds no connection open, which suits phones, and checks in again at the time that the
-    /// server specifies.
+    /// opens. With the default of 0, the device holds no connection open, which suits phones. Instead, the server tells the device when to
+    /// check in again.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan Patience { get; init; }
 
     /// <summary>
-    /// A function that takes the device's number and returns the device's certified key. A certified key is required by jobs with
-    /// <c>secure.mode: active</c>, whose secure aggregation does not trust the server to follow the protocol. The key must be certified by
-    /// an authority other than the server. The session does not dispose the identity that the function returns. By default, the device has
-    /// no certified key, so it does not join jobs with <c>secure.mode: active</c>.
+    /// A function that takes the device's number and returns the device's certified key. Jobs with <c>secure.mode: active</c> require such
+    /// a key, because that mode does not trust the server to follow the protocol. The key must be certified by an authority other than the
+    /// server. The session does not dispose the identity that the function returns. By default, the device has no certified key, so it does
+    /// not join jobs with <c>secure.mode: active</c>.
     /// </summary>
     public Func<long, IDeviceIdentity>? Identity { get; init; }
 }

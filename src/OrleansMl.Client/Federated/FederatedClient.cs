@@ -12,8 +12,8 @@ public sealed class FederatedClient : IFederatedClient
     internal FederatedClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>
-    /// Opens a session in which a device takes part in federated training. If the device store holds a secret, the session continues as
-    /// that device; otherwise it registers a new device.
+    /// Opens a session in which a device takes part in federated training. If the store holds a secret from an earlier session, the device
+    /// keeps its identity. Otherwise, it registers as a new device.
     /// </summary>
     /// <param name="options">The device's identity and store.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -31,8 +31,8 @@ public sealed class FederatedClient : IFederatedClient
     /// <summary>Creates a token with which any number of new devices can register. The caller needs the Operate permission.</summary>
     /// <param name="lifetime">How long the token is valid, from one minute to 365 days.</param>
     /// <param name="project">
-    /// The project whose jobs the devices take part in. If no project is given, the caller's project is used when the caller has exactly
-    /// one, and the default project otherwise.
+    /// The project whose jobs the devices take part in. If you omit the project and belong to exactly one, that project is used. Other
+    /// callers who omit it get the default project.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The token, to be set as <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>

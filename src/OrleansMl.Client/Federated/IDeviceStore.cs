@@ -1,8 +1,8 @@
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// A key-value store in which a device keeps a few entries, most of them small, across restarts. Each write is atomic, even if the app is
-/// terminated during the write.
+/// A key-value store that preserves a device's state across restarts. The store holds only a few entries, and most are small. Each write is
+/// atomic, even if the app is terminated during the write.
 /// </summary>
 public interface IDeviceStore
 {

@@ -25,7 +25,10 @@ public sealed class LocalTask
     /// <summary>The training plan, whose <see cref="DevicePlan.Work"/> property specifies how to train.</summary>
     public required DevicePlan Plan { get; init; }
 
-    /// <summary>The model's weights, which training changes in place. If the job has several models, the property holds the weights of the chosen model.</summary>
+    /// <summary>
+    /// The model's weights. Your training code updates them in place. If the job has several models, the property holds the weights of the
+    /// chosen model.
+    /// </summary>
     public required DeviceWeights Weights
     {
         get => _weights;
@@ -33,8 +36,8 @@ public sealed class LocalTask
     }
 
     /// <summary>
-    /// The weights at the start of the round, in the order of <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to the
-    /// gradient, where w is the current weights, base is the starting weights and μ is <c>Plan.Work.Proximal</c>.
+    /// The weights at the start of the round, with the same layout as <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to
+    /// the gradient. Here, w stands for the current weights, base for this property, and μ for <c>Plan.Work.Proximal</c>.
     /// </summary>
     public required ReadOnlyMemory<float> Base
     {
@@ -43,26 +46,33 @@ public sealed class LocalTask
     }
 
     /// <summary>
-    /// The drift correction of the SCAFFOLD algorithm (c − cᵢ), which training must add to each step's gradient. The correction is in the
-    /// order of <see cref="DeviceWeights.Values"/>, and is empty if no correction applies.
+    /// The drift correction of the SCAFFOLD algorithm (c − cᵢ), which training must add to each step's gradient. The array has the same
+    /// layout as <see cref="DeviceWeights.Values"/>. It is empty if no correction applies.
     /// </summary>
     public ReadOnlyMemory<float> Correction { get; init; }
 
-    /// <summary>The time from the check-in to the round's deadline, as measured by the server. The round may end earlier.</summary>
+    /// <summary>
+    /// The time left until the round's deadline. The server measured this time when the device checked in. The round may end earlier.
+    /// </summary>
     public required TimeSpan Remaining { get; init; }
 
-    /// <summary>The job's models as the device received them, which you must not modify. If the job has several models, call <see cref="Choose(int)"/> before training.</summary>
+    /// <summary>
+    /// The job's models as the device received them. Do not modify these weights. If the job has several models, call
+    /// <see cref="Choose(int)"/> before training.
+    /// </summary>
     public IReadOnlyList<DeviceWeights> Models
     {
         get => _models ?? [Weights];
         init => _models = value;
     }
 
-    /// <summary>The index in <see cref="Models"/> of the model being trained, or null if the job has several models and no model has been chosen yet.</summary>
+    /// <summary>
+    /// The index in <see cref="Models"/> of the model being trained. In a job with several models, the index is null until you choose one.
+    /// </summary>
     public int? Chosen { get; private set; }
 
     /// <summary>Selects the model to train, so that <see cref="Weights"/> and <see cref="Base"/> refer to that model.</summary>
-    /// <param name="model">The index in <see cref="Models"/> of the model with the lowest mean loss on the device's examples.</param>
+    /// <param name="model">An index into <see cref="Models"/>. Choose the model with the lowest mean loss on the device's examples.</param>
     /// <exception cref="ArgumentOutOfRangeException">No model has this index.</exception>
     public void Choose(int model)
     {

@@ -13,8 +13,8 @@ public sealed record LocalUpdate
     public double? Loss { get; init; }
 
     /// <summary>
-    /// The metrics that the device measured, such as <c>accuracy</c>. The round's history records each metric's mean over the devices,
-    /// weighted by their numbers of examples.
+    /// The metrics that the device measured, such as <c>accuracy</c>. The server averages each metric across devices and records the result
+    /// for the round. In that average, each device is weighted by its number of examples.
     /// </summary>
     public IReadOnlyDictionary<string, double> Metrics { get; init; } =
         new Dictionary<string, double>();

@@ -7,8 +7,9 @@ namespace OrleansMl.Client.Federated;
 public sealed record RoundOutcome
 {
     /// <summary>
-    /// The value of <see cref="Refusal"/> when the device left a round because secure aggregation or local differential privacy could not
-    /// protect its update. <see cref="Reason"/> explains why the update could not be protected.
+    /// A <see cref="Refusal"/> code, which means that the device left the round to keep its update private. A device leaves when secure
+    /// aggregation or local differential privacy cannot protect the update. <see cref="Reason"/> explains why the update could not be
+    /// protected.
     /// </summary>
     public const string Unsafe = "unsafe";
 
@@ -25,8 +26,8 @@ public sealed record RoundOutcome
     public int? Model { get; init; }
 
     /// <summary>
-    /// The code that says why the update was rejected, such as <c>round_closed</c>, or null if the update was accepted or there was no
-    /// work. The rejection codes are listed in docs/reference/device-protocol.md.
+    /// The code that says why the update was rejected, such as <c>round_closed</c>. The code is null if the update was accepted or there
+    /// was no work. The rejection codes are listed in docs/reference/device-protocol.md.
     /// </summary>
     public string? Refusal { get; init; }
 
@@ -45,6 +46,9 @@ public sealed record RoundOutcome
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TimeSpan ComeBackIn { get; init; }
 
-    /// <summary>Whether the update was durably accepted. With secure aggregation, an accepted update is used only if enough devices stay until the end of the round.</summary>
+    /// <summary>
+    /// Whether the server accepted the update and stored it durably. With secure aggregation, an accepted update is used only if enough
+    /// devices stay until the end of the round.
+    /// </summary>
     public bool Accepted => Round is not null;
 }

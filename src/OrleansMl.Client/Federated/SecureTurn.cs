@@ -35,7 +35,7 @@ internal sealed class SecureTurn(
                 _spec,
                 _group
                     ?? throw new InvalidDataException(
-                        "The gateway did not assign a device group for secure aggregation."
+                        "The gateway did not assign this device to a group for secure aggregation."
                     ),
                 // The server's alone.
                 size: 0

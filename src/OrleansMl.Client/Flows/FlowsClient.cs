@@ -16,8 +16,8 @@ public sealed class FlowsClient : IFlowsClient
     /// <param name="flow">The flow's name, at most 40 characters.</param>
     /// <param name="document">The flow's definition as YAML.</param>
     /// <param name="expected">
-    /// The revision that the flow must have for the document to be saved, or null to save unconditionally. Pass 0 to require that the flow
-    /// does not exist yet.
+    /// Guards against concurrent edits: the save succeeds only if the flow is still at this revision. Pass null to skip the check. Pass 0
+    /// to require that the flow does not exist yet.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
     /// <exception cref="OrleansMlException">The document is invalid (<c>invalid_config</c>, with each error's location), the flow does not have the expected revision (<c>conflict</c>), or the cluster did not respond.</exception>
@@ -78,7 +78,7 @@ public sealed class FlowsClient : IFlowsClient
 
     /// <summary>Runs a flow now.</summary>
     /// <param name="flow">The flow.</param>
-    /// <param name="request">The parameter overrides or the step to start from, or null to run the whole flow.</param>
+    /// <param name="request">Options for this run, such as parameter values and the step to start from. Pass null to run the whole flow.</param>
     /// <param name="commandId">An idempotency key: repeating an ID returns the original run. If no ID is given, the client generates one.</param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the run may already have started.</param>
     /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
@@ -97,7 +97,7 @@ public sealed class FlowsClient : IFlowsClient
             : path.PostAsync<ScheduleFiring>(GatewayContent.Json(request), cancellationToken);
     }
 
-    /// <summary>Backfills a flow over past dataset versions or schedule times, skipping those that already have a run.</summary>
+    /// <summary>Runs a flow for past dataset versions or past scheduled times. Runs that already succeeded are not repeated.</summary>
     /// <returns>The backfill task.</returns>
     /// <exception cref="OrleansMlException">There is nothing to backfill, or the cluster did not respond.</exception>
     public Task<WorkSnapshot> BackfillAsync(

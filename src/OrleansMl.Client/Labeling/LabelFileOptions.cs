@@ -6,12 +6,15 @@ namespace OrleansMl.Client.Labeling;
 public sealed record LabelFileOptions
 {
     /// <summary>
-    /// The file's column that holds the labels. By default, the import uses the column named <c>label</c>, or else the label column named
-    /// in the labeling's definition.
+    /// The file's column that holds the labels. By default, the import uses the column named <c>label</c>. If the file has no such column,
+    /// the name is taken from the labeling's definition.
     /// </summary>
     public string? Column { get; init; }
 
-    /// <summary>Whether to skip and count the lines that refer to unknown dataset rows, instead of failing the import.</summary>
+    /// <summary>
+    /// Whether to skip labels for rows that are not in the dataset. Skipped labels are counted. If this option is false, an unknown row
+    /// fails the import.
+    /// </summary>
     public bool SkipUnknownRows { get; init; }
 
     /// <summary>The options for parsing the file, or null to detect them automatically.</summary>

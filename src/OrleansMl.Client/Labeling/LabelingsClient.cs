@@ -38,7 +38,9 @@ public sealed class LabelingsClient : ILabelingsClient
     }
 
     /// <summary>Lists labelings, newest first.</summary>
-    /// <param name="search">The words to search for in each labeling's name, dataset, classes, functions and description, or null to list all labelings.</param>
+    /// <param name="search">
+    /// The words to search for, or null to list all labelings. The search covers names, datasets, classes, functions and descriptions.
+    /// </param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -70,7 +72,7 @@ public sealed class LabelingsClient : ILabelingsClient
 
     /// <summary>Measures each labeling function's coverage, overlaps, conflicts and accuracy, and waits for the result.</summary>
     /// <param name="labeling">The labeling, as <c>name</c> or <c>name@version</c>.</param>
-    /// <param name="dataset">The dataset version to analyze, or null to use the dataset that the labeling names.</param>
+    /// <param name="dataset">The dataset version to analyze. If null, the dataset is taken from the labeling's definition.</param>
     /// <param name="examples">The number of example rows to return per labeling function, 0 to 100.</param>
     /// <param name="function">The labeling function for which to return example rows, or null to return examples for all functions.</param>
     /// <param name="cancellationToken">Cancels the wait for the result, but the task continues on the cluster.</param>
@@ -98,9 +100,9 @@ public sealed class LabelingsClient : ILabelingsClient
 
     /// <summary>Fits the label model, writes a dataset version with probabilistic labels, and waits for the result.</summary>
     /// <param name="labeling">The labeling, as <c>name</c> or <c>name@version</c>.</param>
-    /// <param name="dataset">The dataset version to label, or null to use the dataset that the labeling names.</param>
+    /// <param name="dataset">The dataset version to label. If null, the dataset is taken from the labeling's definition.</param>
     /// <param name="cancellationToken">Cancels the wait for the result, but the task continues on the cluster.</param>
-    /// <returns>The new dataset version, or the previously written version if nothing has changed since then.</returns>
+    /// <returns>The labeled dataset version. If nothing has changed since the labeling was last applied, the existing version is returned.</returns>
     /// <exception cref="OrleansMlException">The labeling does not exist, a labeling function failed, no row received a label, or the cluster did not respond.</exception>
     public async Task<LabelingResult> ApplyAsync(
         string labeling,

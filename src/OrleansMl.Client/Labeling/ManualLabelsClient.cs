@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Labeling.Manual;
 
 namespace OrleansMl.Client.Labeling;
 
-/// <summary>Labels dataset rows manually. Each label is attributed to the name of the client's API key.</summary>
+/// <summary>Labels dataset rows manually. The name of your API key is recorded as each label's author.</summary>
 public sealed class ManualLabelsClient : IManualLabelsClient
 {
     private readonly GatewayTransport _transport;
@@ -55,12 +55,14 @@ public sealed class ManualLabelsClient : IManualLabelsClient
         return _transport.SendAsync<LabelReceipt>(call, cancellationToken);
     }
 
-    /// <summary>Gets rows whose labels are tied, disputed or probably wrong. Set the final label of each returned row with <see cref="LabelAction.Decide"/>.</summary>
+    /// <summary>
+    /// Gets the rows that need review, because the annotators' votes are tied, the label is disputed, or it is probably wrong. Set the
+    /// final label of each returned row with <see cref="LabelAction.Decide"/>.
+    /// </summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="count">The number of rows, 1 to 200.</param>
     /// <param name="part">
-    /// The number of the part of the labeled rows to check for wrong labels, counted from 1. The labeled rows are divided into parts of
-    /// about 20,000 rows.
+    /// One call checks about 20,000 rows for wrong labels. Pass 1 to check the first 20,000, 2 for the next, and so on.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
@@ -82,14 +84,14 @@ public sealed class ManualLabelsClient : IManualLabelsClient
         CancellationToken cancellationToken = default
     ) => GetAsync<LabelProgress>(At(labeling, "progress"), cancellationToken);
 
-    /// <summary>Measures how well people agree on the rows that several of them labeled.</summary>
+    /// <summary>Measures agreement between annotators, using the rows that were labeled by more than one person.</summary>
     /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>
     public Task<LabelAgreement> GetAgreementAsync(
         string labeling,
         CancellationToken cancellationToken = default
     ) => GetAsync<LabelAgreement>(At(labeling, "agreement"), cancellationToken);
 
-    /// <summary>Imports labels from a CSV, Excel, JSON or Parquet file. Either all labels in the file are stored, or no label is.</summary>
+    /// <summary>Imports labels from a CSV, Excel, JSON or Parquet file. The import is atomic: it stores all of the file's labels or none.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="path">The file with the labels. The file must identify each row by a <c>row_id</c> column or by the labeling's key columns.</param>
     /// <param name="options">The options for reading the file.</param>

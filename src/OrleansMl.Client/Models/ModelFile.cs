@@ -10,8 +10,8 @@ public enum ModelFile
     Weights = 1,
 
     /// <summary>
-    /// An imported ONNX file as it was uploaded, before its graph was rewritten for serving. For a version that was not imported, the
-    /// original file is the same as the <see cref="Onnx"/> file.
+    /// An imported ONNX file as it was uploaded, before its graph was rewritten for serving. If the model was not imported, you get the
+    /// <see cref="Onnx"/> file.
     /// </summary>
     Original = 2,
 }

@@ -13,15 +13,18 @@ public sealed record ModelImportOptions
     public string? ClassLabelsPath { get; init; }
 
     /// <summary>
-    /// The names of the model's input columns, in the order used in training. If the column names are set, the columns of files, datasets
-    /// and JSON rows are matched to the model by name. By default, the list is empty.
+    /// The names of the model's input columns, in the order used in training. With these names, the server can find the model's inputs by
+    /// name in files, datasets and JSON rows. By default, the list is empty.
     /// </summary>
     public IReadOnlyList<string> Columns { get; init; } = [];
 
     /// <summary>The path of an optional file with the column names, as an alternative to <see cref="Columns"/>. The file holds one name per line, or a JSON list.</summary>
     public string? ColumnsPath { get; init; }
 
-    /// <summary>The name of the ground-truth column, which evaluation and promotion use. By default, the model has no ground-truth column.</summary>
+    /// <summary>
+    /// The name of the ground-truth column. This column is used when the model is evaluated or promoted. By default, the model has no
+    /// ground-truth column.
+    /// </summary>
     public string? Target { get; init; }
 
     /// <summary>
@@ -30,12 +33,15 @@ public sealed record ModelImportOptions
     /// </summary>
     public string? Dataset { get; init; }
 
-    /// <summary>The paths of the ONNX model's external weight files, such as <c>model.onnx.data</c>, which large models use. By default, the list is empty.</summary>
+    /// <summary>
+    /// The paths of the ONNX model's external weight files, such as <c>model.onnx.data</c>. Large models store their weights in such files.
+    /// By default, the list is empty.
+    /// </summary>
     public IReadOnlyList<string> WeightPaths { get; init; } = [];
 
     /// <summary>
     /// The names of the inputs that may have missing values (NaN in a tensor, null in JSON). The name <c>all</c> selects every input that
-    /// supports missing values. By default, the import detects the inputs that handle missing values, such as those of tree models.
+    /// supports missing values. By default, the import detects which inputs can handle missing values, for example the inputs of a tree model.
     /// </summary>
     public IReadOnlyList<string> Missing { get; init; } = [];
 
@@ -46,8 +52,8 @@ public sealed record ModelImportOptions
     public string? SamplePath { get; init; }
 
     /// <summary>
-    /// The model's prediction task: <c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>. By default, the task is
-    /// classification if there are class labels, and is otherwise inferred from the ONNX graph.
+    /// The model's prediction task: <c>classification</c>, <c>binary</c>, <c>regression</c> or <c>unknown</c>. By default, a model with
+    /// class labels is treated as a classifier. For other models, the task is inferred from the ONNX graph.
     /// </summary>
     public string? Task { get; init; }
 

@@ -46,7 +46,10 @@ public sealed class ModelsClient : IModelsClient
         CancellationToken cancellationToken = default
     ) => Version(model, reference).GetAsync<ModelVersionSnapshot>(cancellationToken);
 
-    /// <summary>Gets the scores of a model's versions, newest first. Scores are reported separately for the rows that each dataset version added.</summary>
+    /// <summary>
+    /// Gets the scores of a model's versions, newest first. Each addition to the dataset is scored separately, so you can compare
+    /// performance on older and newer data.
+    /// </summary>
     /// <param name="model">The model.</param>
     /// <param name="limit">The maximum number of versions, 1 to 200.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -62,8 +65,8 @@ public sealed class ModelsClient : IModelsClient
     /// <param name="alias">The name of a new or existing alias.</param>
     /// <param name="version">The version's number.</param>
     /// <param name="expected">
-    /// The version to which the alias must currently point for the move to succeed, or null to move unconditionally. Pass 0 to require that
-    /// the alias does not exist yet.
+    /// Guards against concurrent changes: the move succeeds only if the alias still points to this version. Pass null to skip the check.
+    /// Pass 0 to require that the alias does not exist yet.
     /// </param>
     /// <param name="reason">The reason for the move, which is recorded in the alias history.</param>
     /// <param name="force">Whether to move the alias even if a serving silo could not load the version.</param>
@@ -125,7 +128,7 @@ public sealed class ModelsClient : IModelsClient
             .Add("review")
             .PutAsync<ModelSnapshot>(GatewayContent.Json(rules), cancellationToken);
 
-    /// <summary>Requests approval for a version to receive the alias <c>champion</c>, which marks the version that is served by default.</summary>
+    /// <summary>Requests approval to make a version the model's <c>champion</c>. The champion is the version that is served by default.</summary>
     /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
     public Task<ModelSnapshot> ProposeAsync(
         string model,
@@ -141,7 +144,7 @@ public sealed class ModelsClient : IModelsClient
     /// <param name="keepsAlias">Whether to leave the alias <c>champion</c> unchanged, so that a canary rollout or a workflow can move the alias later.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">
-    /// The caller is not allowed to decide on this version, or the opposite decision was already made (<c>conflict</c>). The exception is
+    /// The caller is not allowed to review this version, or a reviewer has already made the opposite decision (<c>conflict</c>). The exception is
     /// also thrown if the version was not proposed or the cluster does not respond.
     /// </exception>
     public Task<ModelSnapshot> ApproveAsync(
@@ -161,7 +164,7 @@ public sealed class ModelsClient : IModelsClient
 
     /// <summary>Declines a proposed version.</summary>
     /// <exception cref="OrleansMlException">
-    /// The caller is not allowed to decide on this version, or the opposite decision was already made (<c>conflict</c>). The exception is
+    /// The caller is not allowed to review this version, or a reviewer has already made the opposite decision (<c>conflict</c>). The exception is
     /// also thrown if the version was not proposed or the cluster does not respond.
     /// </exception>
     public Task<ModelSnapshot> DeclineAsync(
@@ -242,10 +245,16 @@ public sealed class ModelsClient : IModelsClient
         CancellationToken cancellationToken = default
     ) => Path(model).Add("serving").GetAsync<ServingPolicySnapshot>(cancellationToken);
 
-    /// <summary>Replaces a model's entire serving policy. Versions that start to receive traffic under the new policy are first loaded on every serving silo.</summary>
+    /// <summary>
+    /// Replaces a model's entire serving policy. If the new policy sends traffic to additional versions, every serving silo loads those
+    /// versions first.
+    /// </summary>
     /// <param name="model">The model.</param>
     /// <param name="policy">The new policy.</param>
-    /// <param name="expected">The revision that the current policy must have for the change to succeed, or null to change the policy unconditionally.</param>
+    /// <param name="expected">
+    /// Guards against concurrent edits: the change succeeds only if the stored policy is still at this revision. Pass null to skip the
+    /// check.
+    /// </param>
     /// <param name="force">Whether to change the policy even if a serving silo could not load a version.</param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the policy may already have been changed.</param>
     /// <exception cref="OrleansMlException">
@@ -275,7 +284,10 @@ public sealed class ModelsClient : IModelsClient
                 cancellationToken
             );
 
-    /// <summary>Gets a model's traffic statistics by version, together with its shadow versions, its canary rollout and past rollout decisions.</summary>
+    /// <summary>
+    /// Gets a model's traffic statistics by version. The result also includes shadow versions, the canary rollout and past rollout
+    /// decisions.
+    /// </summary>
     /// <exception cref="OrleansMlException">The model does not exist, or the cluster did not respond.</exception>
     public Task<TrafficSnapshot> GetTrafficAsync(
         string model,
@@ -285,11 +297,11 @@ public sealed class ModelsClient : IModelsClient
     /// <summary>Compares two versions by their traffic statistics.</summary>
     /// <param name="model">The model.</param>
     /// <param name="baseline">
-    /// The baseline version. The default baseline is the old version of the canary rollout. Without a canary rollout, the default baseline
+    /// The baseline version. During a canary rollout, the default is the version being replaced. Without a canary rollout, the default baseline
     /// is the lowest-numbered version that has traffic.
     /// </param>
     /// <param name="candidate">
-    /// The candidate version. The default candidate is the new version of the canary rollout. Without a canary rollout, the default
+    /// The candidate version. During a canary rollout, the default is the version being rolled out. Without a canary rollout, the default
     /// candidate is the highest-numbered version that has traffic.
     /// </param>
     /// <param name="confidence">The confidence level of the comparison, from 0.5 to 0.9999.</param>
@@ -348,7 +360,7 @@ public sealed class ModelsClient : IModelsClient
                 cancellationToken
             );
 
-    /// <summary>Gets live statistics of a monitored model's versions, compared with the training data.</summary>
+    /// <summary>Gets monitoring statistics that compare each version's live traffic with its training data.</summary>
     /// <exception cref="OrleansMlException">The model does not exist or is not monitored, or the cluster did not respond.</exception>
     public Task<WatchSnapshot> GetWatchAsync(
         string model,

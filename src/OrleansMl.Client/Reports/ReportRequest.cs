@@ -6,10 +6,10 @@ namespace OrleansMl.Client.Reports;
 /// <summary>A request for a model report.</summary>
 public sealed record ReportRequest
 {
-    /// <summary>The model, as <c>name</c> for its latest version, <c>name@version</c> or <c>name@alias</c>.</summary>
+    /// <summary>The model, as <c>name@version</c> or <c>name@alias</c>. A name alone selects the latest version.</summary>
     public required string Model { get; init; }
 
-    /// <summary>Whether to compute the full report, which needs a compute slot (a CPU or GPU device), instead of the short report.</summary>
+    /// <summary>Whether to compute the full report instead of the short one. The full report needs a compute slot (a CPU or GPU device).</summary>
     public bool Full { get; init; }
 
     /// <summary>The dataset to evaluate on, as <c>name</c> or <c>name@version</c>, or null to use the model's training dataset.</summary>

@@ -15,7 +15,7 @@ public sealed class FileAnswers : IDisposable
         (_response, Content) = (response, content);
 
     /// <summary>
-    /// The predictions, either as CSV that starts with the input file's columns or as one JSON object per line. Reading the stream throws
+    /// The predictions, as CSV or as one JSON object per line. In CSV, the input file's columns come first. Reading the stream throws
     /// an exception if the response is truncated.
     /// </summary>
     public Stream Content { get; }

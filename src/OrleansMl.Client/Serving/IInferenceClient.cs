@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>
-/// A client that runs models. A call returns the same response and throws the same exceptions over HTTP, over gRPC, or through a grain
-/// (from a silo or an Orleans client). Instances are thread-safe.
+/// A client that runs models. Responses and exceptions are the same whether the client uses HTTP, gRPC or Orleans grain calls. Grain calls
+/// work from a silo or from an Orleans client. Instances are thread-safe.
 /// </summary>
 public interface IInferenceClient : IDisposable
 {

@@ -7,8 +7,8 @@ public sealed record InferenceCallOptions
     public static InferenceCallOptions Default { get; } = new();
 
     /// <summary>
-    /// The version, given as a version number, an alias or <c>latest</c>. By default, the model's traffic policy chooses the version. If
-    /// the model has no traffic policy, the version with the alias <c>champion</c> is used, or the newest version if that alias is not set.
+    /// The version, given as a version number, an alias or <c>latest</c>. By default, the model's traffic policy chooses the version. A
+    /// model without a traffic policy uses the alias <c>champion</c>. If that alias is not set either, the newest version is used.
     /// </summary>
     public string? Reference { get; init; }
 
@@ -25,8 +25,8 @@ public sealed record InferenceCallOptions
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// Whether a slow request may be hedged (also sent to another endpoint), if the client has hedging enabled. By default, the request may
-    /// be hedged. Requests with a sequence ID are never hedged, because they change the model's state.
+    /// Whether a slow request may be hedged (also sent to another endpoint). This option matters only if the client has hedging enabled. By
+    /// default, the request may be hedged. Requests with a sequence ID are never hedged, because they change the model's state.
     /// </summary>
     public bool Hedge { get; init; } = true;
 }

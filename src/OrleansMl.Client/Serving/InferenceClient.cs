@@ -67,8 +67,8 @@ public sealed class InferenceClient : IInferenceClient
     }
 
     /// <summary>
-    /// Creates a client that calls grains, for code in a silo and for Orleans clients. Orleans chooses the silo, so the options for
-    /// endpoints, the API key, hedging and the circuit breaker do not apply.
+    /// Creates a client that runs models through Orleans grain calls. Use it inside a silo or from an Orleans client. Orleans chooses the
+    /// silo, so the options for endpoints, the API key, hedging and the circuit breaker do not apply.
     /// </summary>
     /// <param name="grains">A silo's <see cref="IGrainFactory"/>, or an Orleans client. The inference client does not dispose the grain factory.</param>
     /// <param name="options">The options for limits and retries, or null to use the defaults.</param>

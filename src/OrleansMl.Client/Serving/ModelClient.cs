@@ -39,8 +39,8 @@ public sealed class ModelClient : IModelClient
     public string Name { get; }
 
     /// <summary>
-    /// The version, given as a version number, an alias or <c>latest</c>. If no reference is set, the version with the alias
-    /// <c>champion</c> is used, or the newest version if that alias is not set.
+    /// The version, given as a version number, an alias or <c>latest</c>. By default, the model's traffic policy chooses the version.
+    /// A model without a traffic policy uses the alias <c>champion</c>. If that alias is not set either, the newest version is used.
     /// </summary>
     public string? Reference { get; }
 
@@ -51,8 +51,8 @@ public sealed class ModelClient : IModelClient
     private string? ExplainQuery { get; init; }
 
     /// <summary>
-    /// Returns a client for scoring files and datasets that include a ground-truth column. If an imported model has no column names, the
-    /// ground-truth column is skipped and the remaining columns are matched by position.
+    /// Returns a client for scoring files and datasets that include a ground-truth column. A model that was imported without column names
+    /// reads its inputs by position. Naming the ground-truth column keeps such a model from reading that column as an input.
     /// </summary>
     /// <param name="column">The column with the true values.</param>
     public ModelClient WithTarget(string column) =>
@@ -66,9 +66,9 @@ public sealed class ModelClient : IModelClient
     IModelClient IModelClient.WithTarget(string column) => WithTarget(column);
 
     /// <summary>
-    /// Returns a client that scores files and datasets without recording their rows in monitoring or the payload log, because the rows are
-    /// not live traffic. Skipping monitoring requires the train permission. If the caller lacks the train permission, the rows are still
-    /// scored, but they are monitored. Predictions for inputs other than files and datasets are always monitored.
+    /// Returns a client that scores files and datasets without recording their rows in monitoring or the payload log. Use this client for
+    /// rows that are not live traffic. Skipping monitoring requires the train permission. If the caller lacks the train permission, the
+    /// rows are still scored, but they are monitored. Predictions for inputs other than files and datasets are always monitored.
     /// </summary>
     public ModelClient WithUnmonitoredTables() =>
         new(_transport, _inference, _models, Name, Reference)
@@ -182,9 +182,9 @@ public sealed class ModelClient : IModelClient
     }
 
     /// <summary>
-    /// Returns predictions together with their explanations. In addition to the model's outputs, each prediction has
-    /// <c>explanation_value</c>, <c>explanation_base</c>, <c>explanation_target</c> and one <c>explanation_FEATURE</c> per feature.
-    /// <c>explanation_FEATURE</c> holds the contribution of the feature, or of each of its elements or image patches.
+    /// Returns predictions together with their explanations. Each prediction gains the outputs <c>explanation_value</c>,
+    /// <c>explanation_base</c> and <c>explanation_target</c>. Each feature's contribution is in an output named <c>explanation_FEATURE</c>.
+    /// A vector has one contribution per element, and an image has one per patch.
     /// </summary>
     /// <exception cref="OrleansMlException">The prediction failed, or the explanation request is invalid or too expensive to compute (<c>invalid_input</c>).</exception>
     public Task<PredictionResponse> ExplainAsync(
@@ -237,7 +237,7 @@ public sealed class ModelClient : IModelClient
     /// Scores the rows of a file in any format that dataset imports support. The file and the predictions are streamed, not loaded into
     /// memory, so they can be of any size.
     /// </summary>
-    /// <param name="open">A function that opens the file, which the client calls once for each attempt.</param>
+    /// <param name="open">A function that opens the file. The client calls the function again for each retry.</param>
     /// <param name="name">The file name to show in error messages.</param>
     /// <param name="options">Parsing options that override the detected ones.</param>
     /// <param name="asLines">Whether to return one JSON object per row instead of CSV.</param>

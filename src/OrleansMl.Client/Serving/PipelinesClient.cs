@@ -21,7 +21,7 @@ public sealed class PipelinesClient : IPipelinesClient
     /// <param name="pipeline">The name of a new or existing pipeline, which must not be the name of a model.</param>
     /// <param name="document">The pipeline's definition as YAML or JSON, at most 64 KiB.</param>
     /// <param name="expected">
-    /// The number that the pipeline's newest version must have for the save to succeed, or null to save unconditionally. Pass 0 to require
+    /// Guards against concurrent edits: the save succeeds only if this version is still the newest. Pass null to skip the check. Pass 0 to require
     /// that the pipeline does not exist yet.
     /// </param>
     /// <param name="commandId">
@@ -68,8 +68,8 @@ public sealed class PipelinesClient : IPipelinesClient
     /// <summary>Gets a pipeline version with the document that defines it.</summary>
     /// <param name="pipeline">The pipeline.</param>
     /// <param name="reference">
-    /// The version, given as a version number, an alias or <c>latest</c>. The default is the version with the alias <c>champion</c>, or the
-    /// newest version if that alias is not set.
+    /// The version, given as a version number, an alias or <c>latest</c>. The default is the alias <c>champion</c>. If that alias is not
+    /// set, the newest version is used.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The pipeline does not exist, or the cluster did not respond.</exception>

@@ -14,8 +14,8 @@ public sealed class SchedulesClient : ISchedulesClient
     /// <param name="schedule">The schedule's name, at most 70 characters.</param>
     /// <param name="document">The schedule's definition as YAML or JSON, with keys such as <c>cron</c>, <c>time_zone</c>, <c>batch</c>, <c>overlap</c> and <c>misfire</c>.</param>
     /// <param name="expected">
-    /// The revision that the schedule must have for the document to be saved, or null to save unconditionally. Pass 0 to require that the
-    /// schedule does not exist yet.
+    /// Guards against concurrent edits: the save succeeds only if the schedule is still at this revision. Pass null to skip the check. Pass
+    /// 0 to require that the schedule does not exist yet.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
     /// <exception cref="OrleansMlException">

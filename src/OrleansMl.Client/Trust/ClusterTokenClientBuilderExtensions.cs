@@ -9,8 +9,8 @@ namespace OrleansMl.Client.Trust;
 public static class ClusterTokenClientBuilderExtensions
 {
     /// <summary>
-    /// Authenticates this client's grain calls with a token that has all permissions of the API key given to <c>AddOrleansMlClient</c>. The
-    /// token is renewed before it expires.
+    /// Authenticates this client's grain calls with a token. The token has the same permissions as the API key that you passed to
+    /// <c>AddOrleansMlClient</c>. The token is renewed before it expires.
     /// </summary>
     public static IClientBuilder UseOrleansMlToken(this IClientBuilder builder)
     {

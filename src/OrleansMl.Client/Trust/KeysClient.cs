@@ -17,8 +17,8 @@ public sealed class KeysClient : IKeysClient
     ) => Path().GetAsync<IReadOnlyList<ApiKeySnapshot>>(cancellationToken);
 
     /// <summary>
-    /// Creates an API key. The key's secret is returned only once, when the key is created. If the first response is lost, the retry
-    /// returns the key without its secret, and you must rotate the key to get a new secret.
+    /// Creates an API key. The key's secret is returned only once, when the key is created. If that response is lost and the client
+    /// retries, you get the key without its secret. In that case, rotate the key to get a new secret.
     /// </summary>
     /// <exception cref="OrleansMlException">
     /// The request is invalid (<c>invalid_input</c>), the key's name is already taken (<c>conflict</c>), or the cluster did not respond.
@@ -100,9 +100,9 @@ public sealed class KeysClient : IKeysClient
 
     /// <summary>Gets a page of the audit log, newest first.</summary>
     /// <param name="actor">The exact name of the actor whose records are returned, or null for all actors.</param>
-    /// <param name="action">The prefix that each record's action must have, such as <c>model.alias</c>, or null for all actions.</param>
-    /// <param name="subject">The prefix that each record's affected resource must have, such as <c>model/</c>, or null for all resources.</param>
-    /// <param name="before">A record ID, to return only records older than that record, or null to start with the newest record.</param>
+    /// <param name="action">Selects the records whose action starts with this prefix, such as <c>model.alias</c>. Pass null for all actions.</param>
+    /// <param name="subject">Selects the records whose resource starts with this prefix, such as <c>model/</c>. Pass null for all resources.</param>
+    /// <param name="before">Selects the records that are older than the one with this ID. Pass null to start with the newest record.</param>
     /// <param name="limit">The maximum number of records, 1 to 500.</param>
     /// <param name="request">The ID of the request whose records are returned, or null for all requests.</param>
     /// <param name="from">The earliest time of the records to return, or null for no lower bound.</param>

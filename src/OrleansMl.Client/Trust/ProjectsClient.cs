@@ -25,8 +25,9 @@ public sealed class ProjectsClient : IProjectsClient
 
     /// <summary>Creates a project. The caller must be a cluster administrator.</summary>
     /// <exception cref="OrleansMlException">
-    /// The project already exists, or an existing resource's name has the project's name as its prefix (<c>conflict</c>). The exception is
-    /// also thrown if the request is invalid (<c>invalid_input</c>) or the cluster does not respond.
+    /// The project already exists, or its name clashes with an existing resource (<c>conflict</c>). For example, you cannot create the
+    /// project <c>shop</c> if a dataset is already named <c>shop.orders</c>. The exception is also thrown if the request is invalid
+    /// (<c>invalid_input</c>) or the cluster does not respond.
     /// </exception>
     public Task<ProjectChangeResult> CreateAsync(
         ProjectRequest request,

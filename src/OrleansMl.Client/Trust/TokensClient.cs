@@ -26,8 +26,8 @@ public sealed class TokensClient : ITokensClient
 
     /// <summary>Rotates the key that signs tokens. Existing tokens remain valid until they expire. The caller must be an administrator.</summary>
     /// <exception cref="OrleansMlException">
-    /// The signing key was rotated moments ago, possibly by an earlier attempt of the same call (<c>conflict</c>), or the cluster did not
-    /// respond.
+    /// The signing key was rotated moments ago (<c>conflict</c>), or the cluster did not respond. A conflict can mean that the client
+    /// retried a call that had already succeeded.
     /// </exception>
     public Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default) =>
         _transport

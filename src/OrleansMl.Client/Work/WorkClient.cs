@@ -11,8 +11,8 @@ public sealed class WorkClient : IWorkClient
     internal WorkClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>Submits a task. The task is stored durably before the method returns.</summary>
-    /// <param name="kind">The kind of task. The kind must be registered on the silos and must allow clients to submit tasks.</param>
-    /// <param name="document">The task's parameters as YAML or JSON, with the keys that its kind defines.</param>
+    /// <param name="kind">The kind of task. You can submit only the kinds that are registered on the silos and open to clients.</param>
+    /// <param name="document">The task's parameters as YAML or JSON. The available keys depend on the kind of task.</param>
     /// <param name="workId">
     /// The task's ID. Submitting the same ID and request again returns the existing task. By default, the client generates an ID and reuses
     /// it when it retries the request.
@@ -20,7 +20,7 @@ public sealed class WorkClient : IWorkClient
     /// <param name="priority">The scheduling priority, from -100 to 100. Work with a higher priority runs sooner.</param>
     /// <param name="keepFor">How long the task is kept after it ends, from one minute to 3,650 days. The default retention depends on the kind of task.</param>
     /// <param name="accelerator">
-    /// The type of training slot (a CPU or GPU device) in which the task runs: <c>auto</c>, <c>cpu</c> or <c>cuda</c>. By default, the kind
+    /// The type of device on which the task runs: <c>auto</c>, <c>cpu</c> or <c>cuda</c>. By default, the kind
     /// of task determines where the task runs.
     /// </param>
     /// <param name="slots">The number of compute slots (CPU or GPU devices) that the task occupies, 1 to 256.</param>
@@ -55,7 +55,7 @@ public sealed class WorkClient : IWorkClient
     }
 
     /// <summary>Lists tasks, newest first.</summary>
-    /// <param name="phases">The phases (task states) to include, or an empty list or null to include tasks in every phase.</param>
+    /// <param name="phases">The phases (task states) to include. Pass null or an empty list to include all tasks.</param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
@@ -103,7 +103,7 @@ public sealed class WorkClient : IWorkClient
         CancellationToken cancellationToken = default
     ) => Path(work).Add("resume").PostAsync<WorkSnapshot>(cancellationToken);
 
-    /// <summary>Downloads a file that a task produced and verifies its SHA-256.</summary>
+    /// <summary>Downloads one of a task's output files, and verifies the file's SHA-256.</summary>
     /// <param name="work">The task.</param>
     /// <param name="file">The name of the task's file.</param>
     /// <param name="path">The target path.</param>

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Code;
 /// <summary>The progress and result of a hyperparameter search over a script's or notebook's parameters.</summary>
 public sealed record CodeSearchState
 {
-    /// <summary>The kind name of the background task that runs a hyperparameter search over a script or notebook.</summary>
+    /// <summary>The name of the task type that tunes the hyperparameters of a script or notebook.</summary>
     public const string Kind = "code-search";
 
     /// <summary>The metric to optimize.</summary>

@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Code;
 public sealed record CodeUpload
 {
     /// <summary>
-    /// The ID of the uploaded code, in the form <c>sha256:…</c>. Use this ID as the <c>code</c> key of a task's definition. The same files
+    /// The ID of the uploaded code, in the form <c>sha256:…</c>. In a task's definition, set <c>code</c> to this ID. The same files
     /// always get the same ID.
     /// </summary>
     public required string Code { get; init; }

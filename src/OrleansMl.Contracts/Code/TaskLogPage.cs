@@ -6,10 +6,10 @@ namespace OrleansMl.Contracts.Code;
 /// </summary>
 public sealed record TaskLogPage
 {
-    /// <summary>The number of the task attempt that wrote this part of the log, starting at 1.</summary>
+    /// <summary>Which attempt of the task wrote this part of the log. Attempts are numbered from 1.</summary>
     public required int Attempt { get; init; }
 
-    /// <summary>The byte offset in the attempt's log at which this page ends.</summary>
+    /// <summary>Where this page ends, in bytes from the start of the attempt's log.</summary>
     public required int Offset { get; init; }
 
     /// <summary>Up to 256 KiB of the task's standard output and standard error; empty if there is no new output.</summary>

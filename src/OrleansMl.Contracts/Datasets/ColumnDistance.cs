@@ -6,10 +6,10 @@ public sealed record ColumnDistance
     /// <summary>The column.</summary>
     public required string Column { get; init; }
 
-    /// <summary>The largest difference between the two distributions in the relative frequency of any category or bin, from 0 to 1.</summary>
+    /// <summary>The largest change in the relative frequency of any category or bin, from 0 to 1.</summary>
     public required double LInfinity { get; init; }
 
-    /// <summary>The base-2 Jensen-Shannon divergence between the two distributions, from 0 (identical) to 1.</summary>
+    /// <summary>The base-2 Jensen-Shannon divergence between the column's current and previous distributions, from 0 (identical) to 1.</summary>
     public required double JensenShannonDivergence { get; init; }
 
     /// <summary>The population stability index (PSI), which is 0 for identical distributions.</summary>

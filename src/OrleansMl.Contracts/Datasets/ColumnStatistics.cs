@@ -43,7 +43,7 @@ public sealed record ColumnStatistics
     [Id(7)]
     public IReadOnlyList<ValueCount> Values { get; init; } = [];
 
-    /// <summary>Whether <see cref="Values"/> is incomplete, because the column had more distinct values than the importer keeps.</summary>
+    /// <summary>Whether <see cref="Values"/> is incomplete because the column has too many distinct values to list.</summary>
     [Id(8)]
     public bool ValuesTruncated { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>One way in which validated rows violate the dataset's expectations.</summary>
+/// <summary>A problem that validation found in a dataset's rows.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DataAnomaly")]
 public sealed record DataAnomaly
@@ -32,7 +32,7 @@ public sealed record DataAnomaly
     [Id(5)]
     public IReadOnlyList<string> Examples { get; init; } = [];
 
-    /// <summary>Whether the anomaly blocks the validated rows from being used. An anomaly that does not block the rows is only reported.</summary>
+    /// <summary>Whether the anomaly is serious enough to block the new rows from use. If false, the anomaly is only a warning.</summary>
     [Id(6)]
     public bool Blocks { get; init; }
 }

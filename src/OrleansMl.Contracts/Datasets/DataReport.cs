@@ -5,7 +5,7 @@ public sealed record DataReport
 {
     private const int MaxNamed = 10;
 
-    /// <summary>The dataset version that was validated, or null if the rows were validated before they became part of a version.</summary>
+    /// <summary>The dataset version that was validated. The value is null if the rows had not yet been saved as a version.</summary>
     public DatasetVersionId? Dataset { get; init; }
 
     /// <summary>The dataset version that the new rows were compared with, or null if there was no version to compare with.</summary>
@@ -40,7 +40,7 @@ public sealed record DataReport
 
     /// <summary>
     /// A sentence that names the first ten <see cref="UncheckedColumns"/> and says why they were not checked for drift. The note is null if
-    /// no column was left unchecked.
+    /// no columns were skipped.
     /// </summary>
     public string? Note =>
         UncheckedColumns.Count == 0

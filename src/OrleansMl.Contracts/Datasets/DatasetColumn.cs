@@ -27,18 +27,21 @@ public sealed record DatasetColumn
     public bool Nullable { get; init; }
 
     /// <summary>
-    /// The words that the source file uses for false and true in a boolean column, in that order, such as <c>no</c> and <c>yes</c>. An
+    /// How the source file spells the two values of a boolean column, such as <c>no</c> and <c>yes</c>. The word for false comes first. An
     /// empty list means that the source uses <c>false</c> and <c>true</c>. When a boolean column is used as a category, its labels keep the
     /// source's spelling.
     /// </summary>
     [Id(4)]
     public IReadOnlyList<string> TruthWords { get; init; } = [];
 
-    /// <summary>The feature that filled the column in a point-in-time join; null if the column belongs to the source table.</summary>
+    /// <summary>The feature from the feature store that was joined to create this column. The value is null for the table's own columns.</summary>
     [Id(5)]
     public FeatureOrigin? Feature { get; init; }
 
-    /// <summary>The unit that the import removed from the column's numbers, such as <c>%</c>, <c>€</c> or <c>kg</c>; null if no unit was recorded.</summary>
+    /// <summary>
+    /// The unit of the column's numbers, such as <c>%</c>, <c>€</c> or <c>kg</c>. The import strips the unit from the values and records it
+    /// here. Null if no unit was recorded.
+    /// </summary>
     [Id(6)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Unit { get; init; }

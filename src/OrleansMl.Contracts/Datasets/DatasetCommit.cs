@@ -38,7 +38,7 @@ public sealed record DatasetCommit
     [Id(6)]
     public string Source { get; init; } = "";
 
-    /// <summary>The lineage of a version that holds a model's predictions.</summary>
+    /// <summary>If the dataset holds predictions, this property records which model and input data produced them.</summary>
     [Id(7)]
     public DatasetLineage? Lineage { get; init; }
 
@@ -51,19 +51,18 @@ public sealed record DatasetCommit
     public TableOptions? Form { get; init; }
 
     /// <summary>
-    /// The files from which the version was imported. The origin is null if the version was not created from files, or if the files'
-    /// content is unknown.
+    /// The files from which the version was imported. The origin is null if the data did not come from files, or if the file hashes are unknown.
     /// </summary>
     [Id(10)]
     public DatasetOrigin? Origin { get; init; }
 
-    /// <summary>The position up to which the dataset has read its event topic, or null to keep the parent version's position.</summary>
+    /// <summary>How far the dataset has read its event topic. Pass null to leave the read position unchanged.</summary>
     [Id(11)]
     public DatasetEvents? Events { get; init; }
 
     /// <summary>
-    /// The number of shards (data files) at the end of the parent version that this commit replaces. The new shards contain all rows of the
-    /// replaced shards, plus the new rows.
+    /// How many existing shards (data files) this commit replaces. For example, 2 replaces the last two shards of the parent version. Their
+    /// rows move into the new shards, together with the appended rows.
     /// </summary>
     [Id(12)]
     public int Rewrites { get; init; }
@@ -73,23 +72,24 @@ public sealed record DatasetCommit
     public DatasetVerdict? Verdict { get; init; }
 
     /// <summary>
-    /// The shards (data files) that replace the parent version's shards because some rows have moved to another split. If the value is
+    /// Replacements for the parent version's shards (data files). Replacements are needed when existing rows move to another split. If the value is
     /// null, the parent's shards are kept.
     /// </summary>
     [Id(14)]
     public IReadOnlyList<DatasetShard>? ParentShards { get; init; }
 
     /// <summary>
-    /// Marks a commit in which <see cref="NewShards"/> lists all shards of the version, not only the added shards. When <c>Revision</c> is
-    /// set, each shard keeps its <see cref="DatasetShard.SinceVersion"/> unless that value is 0. When <c>Revision</c> is set,
-    /// <see cref="AppendTo"/> must be the newest version, or null if all versions are blocked.
+    /// Marks a commit that removes or restores existing rows, for example after a version is blocked. In such a commit,
+    /// <see cref="NewShards"/> lists every shard (data file) of the new version. A shard that already has a nonzero
+    /// <see cref="DatasetShard.SinceVersion"/> keeps it. Set <see cref="AppendTo"/> to the newest version, or to null if all versions are
+    /// blocked.
     /// </summary>
     [Id(20)]
     public DatasetRevision? Revision { get; init; }
 
     /// <summary>
-    /// The columns of the entire version that look like personal data or were treated as personal data. The list is null if the new rows
-    /// were not checked for personal data.
+    /// The columns that look like personal data or were treated as such. The list covers the whole version, including inherited rows. The
+    /// list is null if the new rows were not checked for personal data.
     /// </summary>
     [Id(40)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }

@@ -14,8 +14,8 @@ public sealed record DatasetEvents
     public required string Next { get; init; }
 
     /// <summary>
-    /// The counts of event values that were stored as missing because they could not be converted to their column's type. The counts cover
-    /// all events read so far, and are null if nothing was counted.
+    /// How many values could not be converted to their column's type. Such values are stored as missing. The counts cover all events read
+    /// so far. The list is null if no such values were recorded.
     /// </summary>
     [Id(2)]
     public IReadOnlyList<UnreadableValues>? Unreadable { get; init; }

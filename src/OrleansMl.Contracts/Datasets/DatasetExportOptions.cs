@@ -9,6 +9,9 @@ public sealed record DatasetExportOptions
     /// <summary>The split to export (<c>train</c>, <c>validation</c> or <c>test</c>), or null to export all rows.</summary>
     public string? Split { get; init; }
 
-    /// <summary>The name of an extra column, added last, that holds each row's split. If the name is null, no column is added.</summary>
+    /// <summary>
+    /// The name of an extra column that holds each row's split. This column comes last in the file. If the name is null, no column is
+    /// added.
+    /// </summary>
     public string? SplitColumn { get; init; }
 }

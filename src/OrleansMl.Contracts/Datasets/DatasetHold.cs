@@ -1,11 +1,11 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>A reference from a run or model version that prevents the deletion of a dataset version.</summary>
+/// <summary>Protects a dataset version from deletion while a run or a model depends on it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetHold")]
 public sealed record DatasetHold
 {
-    /// <summary>The run or model version that uses the dataset version, written as <c>run/…</c> or <c>model/…</c>.</summary>
+    /// <summary>The run or model version that depends on the data, written as <c>run/…</c> or <c>model/…</c>.</summary>
     [Id(0)]
     public required string Holder { get; init; }
 

@@ -30,7 +30,9 @@ public sealed record DatasetImportOptions
     [Id(3)]
     public TableOptions? Table { get; init; }
 
-    /// <summary>The class names for the numeric labels 0, 1, … when files in the IDX (MNIST) format are imported.</summary>
+    /// <summary>
+    /// The class names for an import in the IDX (MNIST) format. The first name stands for label 0, the second for label 1, and so on.
+    /// </summary>
     [Id(4)]
     public IReadOnlyList<string>? ClassNames { get; init; }
 
@@ -42,7 +44,10 @@ public sealed record DatasetImportOptions
     [Id(6)]
     public string? CommandId { get; init; }
 
-    /// <summary>Whether to reuse the rows of an earlier import of the same files with the same options, without reading the files again.</summary>
+    /// <summary>
+    /// Whether to reuse the result of an identical earlier import instead of reading the files again. Imports are identical if they have
+    /// the same files and options.
+    /// </summary>
     [Id(7)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Reuse { get; init; }
@@ -56,7 +61,10 @@ public sealed record DatasetImportOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonalDataAction? PersonalData { get; init; }
 
-    /// <summary>The personal-data action for each named column. The dataset remembers each column's action and applies it to later imports.</summary>
+    /// <summary>
+    /// How to handle personal data in individual columns, as a map from column name to action. The dataset remembers each column's action
+    /// and applies it to later imports.
+    /// </summary>
     [Id(41)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }

@@ -21,8 +21,7 @@ public sealed record DatasetManifest
     public required IReadOnlyList<DatasetColumn> Schema { get; init; }
 
     /// <summary>
-    /// The version's shards (data files), in order. A shard that this version added has this version's number as its
-    /// <see cref="DatasetShard.SinceVersion"/>.
+    /// The version's shards (data files), in order. To see which version added a shard, check its <see cref="DatasetShard.SinceVersion"/>.
     /// </summary>
     [Id(3)]
     public required IReadOnlyList<DatasetShard> Shards { get; init; }
@@ -51,7 +50,7 @@ public sealed record DatasetManifest
     [Id(9)]
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>The lineage of a version that holds a model's predictions.</summary>
+    /// <summary>If the dataset holds predictions, this property records which model and input data produced them.</summary>
     [Id(10)]
     public DatasetLineage? Lineage { get; init; }
 
@@ -67,8 +66,7 @@ public sealed record DatasetManifest
     public TableOptions? Form { get; init; }
 
     /// <summary>
-    /// The files from which the version was imported. The origin is null if the version was not created from files, or if the files'
-    /// content is unknown.
+    /// The files from which the version was imported. The origin is null if the data did not come from files, or if the file hashes are unknown.
     /// </summary>
     [Id(13)]
     public DatasetOrigin? Origin { get; init; }

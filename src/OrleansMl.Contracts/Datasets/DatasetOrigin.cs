@@ -30,15 +30,15 @@ public sealed record DatasetOrigin
     public IReadOnlyList<ImportedFile>? Sources { get; init; }
 
     /// <summary>
-    /// The lineage IDs of everything that the dataset's labels depend on, including the labeling definition and the source dataset. The IDs
-    /// are set only if labeling functions produced the labels.
+    /// Everything that the dataset's labels were derived from, including the labeling definition and the source dataset. Each entry is an
+    /// ID in the lineage graph. The IDs are set only if labeling functions produced the labels.
     /// </summary>
     [Id(37)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? LabelingInputs { get; init; }
 
     /// <summary>
-    /// The original dataset version, if this version is a cleaned copy that <c>oml dataset screen</c> saved. The original version still
+    /// If this dataset is a cleaned copy saved by <c>oml dataset screen</c>, this property identifies the original. The original version still
     /// contains the rows that screening flagged as mislabeled or poisoned.
     /// </summary>
     [Id(36)]

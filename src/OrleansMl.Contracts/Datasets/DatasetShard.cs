@@ -28,23 +28,24 @@ public sealed record DatasetShard
     public required int SinceVersion { get; init; }
 
     /// <summary>
-    /// The version of the source dataset that added this shard's rows. The source version is set only if the dataset was created by joining
-    /// features to a source dataset.
+    /// Applies only to datasets that were created by joining features to a source dataset. The value is the source version in which this
+    /// shard's rows first appeared.
     /// </summary>
     [Id(10)]
     public int? SourceVersion { get; init; }
 
     /// <summary>
-    /// The dataset version in which the shard's rows were originally imported, or null if that version equals <see cref="SinceVersion"/>.
-    /// <c>ImportedIn</c> differs from <see cref="SinceVersion"/> when rows were blocked and later restored in a newer version.
+    /// The dataset version in which the shard's rows were originally imported. Null means the same as <see cref="SinceVersion"/>. The two
+    /// differ when rows were blocked and later restored in a newer version.
     /// </summary>
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ImportedIn { get; init; }
 
     /// <summary>
-    /// The units of appended rows, by column name, for the columns whose unit differs from <see cref="DatasetColumn.Unit"/>. An empty
-    /// string means that the column's appended numbers had no unit. The dictionary is null if no column's unit differs.
+    /// The units, such as <c>kg</c>, that an appended file used for its columns. A column is listed only if its unit differs from
+    /// <see cref="DatasetColumn.Unit"/>. An empty string means that the column's appended numbers had no unit. The dictionary is null if no
+    /// column's unit differs.
     /// </summary>
     [Id(30)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -12,7 +12,7 @@ public sealed record DatasetSnapshot
     [Id(0)]
     public required string Name { get; init; }
 
-    /// <summary>The newest version that is not blocked, or 0 if the dataset has no unblocked version.</summary>
+    /// <summary>The newest version that is not blocked, or 0 if there is none.</summary>
     [Id(1)]
     public required int LatestVersion { get; init; }
 
@@ -20,7 +20,7 @@ public sealed record DatasetSnapshot
     [Id(2)]
     public required IReadOnlyList<int> Versions { get; init; }
 
-    /// <summary>The references from runs and model versions that prevent dataset versions from being deleted.</summary>
+    /// <summary>The runs and models that depend on this dataset. The dataset versions that they use cannot be deleted.</summary>
     [Id(3)]
     public IReadOnlyList<DatasetHold> Holds { get; init; } = [];
 
@@ -44,7 +44,7 @@ public sealed record DatasetSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
 
-    /// <summary>The personal-data action that imports apply to each column, by column name. The dictionary is null if no column has an action.</summary>
+    /// <summary>How imports handle personal data, as a map from column name to action. The dictionary is null if no column has an action.</summary>
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The decision to block or accept a dataset version. A blocked version is stored, but appends and requests for the latest version skip it.</summary>
+/// <summary>
+/// The decision to block or accept a dataset version. A blocked version stays in storage. It is skipped when you append rows or ask for the
+/// latest version.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetVerdict")]
 public sealed record DatasetVerdict
@@ -29,7 +32,7 @@ public sealed record DatasetVerdict
     [Id(5)]
     public DateTimeOffset At { get; init; }
 
-    /// <summary>A note that says which columns could not be checked for drift, and why. The note is null if no column was left unchecked.</summary>
+    /// <summary>A note that says which columns could not be checked for drift, and why. The note is null if no columns were skipped.</summary>
     [Id(6)]
     public string? Note { get; init; }
 }

@@ -13,11 +13,11 @@ public sealed record FeatureJoinSummary
     [Id(0)]
     public string? TimeColumn { get; init; }
 
-    /// <summary>The number of rows that received the feature values that were known at the row's own timestamp.</summary>
+    /// <summary>The number of rows that used a point-in-time join. Each of these rows got the feature values as of its own timestamp.</summary>
     [Id(1)]
     public long PointInTimeRows { get; init; }
 
-    /// <summary>The number of rows that received the latest feature values, because the input had no time column to look up earlier values by.</summary>
+    /// <summary>The number of rows that received the latest feature values, because the input had no time column.</summary>
     [Id(2)]
     public long LatestRows { get; init; }
 
@@ -38,22 +38,22 @@ public sealed record FeatureJoinSummary
         new Dictionary<string, long>();
 
     /// <summary>
-    /// The feature columns that the input already contained. In a column that the input supplied, the feature store filled only the empty
+    /// The feature columns that the input already contained. In these columns, the feature store filled only the empty
     /// cells.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<string> Supplied { get; init; } = [];
 
     /// <summary>
-    /// The values that were imputed for missing features in a single prediction request, by column name. When a whole table is scored,
-    /// imputed features are reported together with the table's other imputed columns, not in this property.
+    /// The values that were imputed for missing features in a single prediction request, by column name. This property is not used when you
+    /// score a whole table. In that case, the features are reported along with all other imputed columns.
     /// </summary>
     [Id(10)]
     public IReadOnlyDictionary<string, string>? ImputedValues { get; init; }
 
     /// <summary>
-    /// The entity keys that a single prediction request omitted or left empty in a row with missing features. The list is null if no entity
-    /// key was missing.
+    /// The entity keys that a prediction request omitted or left empty. A key is listed only if its row ended up with missing features. The
+    /// list is null if no entity key was missing.
     /// </summary>
     [Id(11)]
     public IReadOnlyList<string>? MissingKeys { get; init; }

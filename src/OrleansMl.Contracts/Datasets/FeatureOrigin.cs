@@ -22,8 +22,8 @@ public sealed record FeatureOrigin
 
     /// <summary>
     /// The column that holds each training row's event time. The column is set only if the feature view is computed from the training rows
-    /// themselves. When <c>OwnEventTime</c> is set, point-in-time joins read only events from before the row, so that the row's own label
-    /// cannot leak into a feature.
+    /// themselves. In that case, a row's own label could leak into its features. To prevent the leak, the join reads only events that
+    /// happened before the row's event time.
     /// </summary>
     [Id(3)]
     public string? OwnEventTime { get; init; }

@@ -36,24 +36,25 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Expect")]
     Task<DatasetSnapshot> ExpectAsync(string? document, CancellationToken cancellationToken);
 
-    /// <summary>Blocks or unblocks a version. A blocked version is stored, but appends and requests for the latest version skip it.</summary>
+    /// <summary>
+    /// Blocks or unblocks a version. A blocked version stays in storage. It is skipped when you append rows or ask for the latest version.
+    /// </summary>
     /// <exception cref="NotFoundException">The dataset version does not exist.</exception>
     [Alias("Judge")]
     Task<DatasetSnapshot> JudgeAsync(DatasetVerdict verdict, CancellationToken cancellationToken);
 
-    /// <summary>Records that a run or model version depends on a dataset version, so that the dataset version cannot be deleted.</summary>
+    /// <summary>Protects a dataset version from deletion, by recording that a run or a model depends on it.</summary>
     [Alias("Hold")]
     Task HoldAsync(DatasetHold hold, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Removes the record that a run or model version depends on this dataset. The call has no effect if no dependency is recorded for the
-    /// given holder.
+    /// Records that a run or model version no longer depends on this dataset. The call has no effect if there was no such dependency.
     /// </summary>
     [Alias("Release")]
     Task ReleaseAsync(string holder, CancellationToken cancellationToken);
 
     /// <summary>Deletes a version, or all versions if the version is null.</summary>
-    /// <exception cref="ConflictException">A run or model version still uses the dataset version. The error message names the runs and model versions that use the dataset version.</exception>
+    /// <exception cref="ConflictException">The data is still in use. The error message names the runs and model versions that use it.</exception>
     [ClientAccess(
         Permission.Operate,
         ClientScope.None,
@@ -97,7 +98,10 @@ public interface IDatasetGrain : IGrainWithStringKey
     [Alias("Charge")]
     Task ChargeAsync(BudgetCharge charge, CancellationToken cancellationToken);
 
-    /// <summary>Returns a version's complete manifest, or null if the version does not exist. The run must already have been charged to the dataset's privacy budget.</summary>
+    /// <summary>
+    /// Gives a training run the complete manifest of a private dataset. The run's privacy cost must already have been deducted from the
+    /// dataset's budget. Returns null if the version does not exist.
+    /// </summary>
     /// <exception cref="AccessRefusedException">No privacy budget was charged for this run and version.</exception>
     [Alias("GetChargedVersion")]
     Task<DatasetManifest?> GetChargedVersionAsync(

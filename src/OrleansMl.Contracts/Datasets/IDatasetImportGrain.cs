@@ -21,8 +21,8 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     const int MaxChunkBytes = 2 << 20;
 
     /// <summary>
-    /// Stores a chunk of a file and returns the chunk's ID. A chunk ID is valid only for this dataset. A chunk ID expires at the end of an
-    /// import that uses the chunk.
+    /// Stores a chunk of a file and returns the chunk's ID. A chunk ID is valid only for this dataset. Once an import has used the chunk
+    /// and ended, the ID expires.
     /// </summary>
     /// <param name="chunk">The next part of a file, from 1 to <see cref="MaxChunkBytes"/> bytes long. A file can be split into chunks at any position.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -49,7 +49,7 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     );
 
     /// <summary>
-    /// Waits up to about 15 seconds for the import's revision number to differ from <c>seen</c>. If the import has failed, the call throws
+    /// Waits up to about 15 seconds for the import's status to change. If the import has failed, the call throws
     /// the import's error.
     /// </summary>
     /// <param name="taskId">The import's <see cref="DatasetImportStatus.TaskId"/>.</param>

@@ -14,8 +14,8 @@ public sealed record SplitPolicy
     public long Seed { get; init; } = 42;
 
     /// <summary>
-    /// The fraction of rows used for validation, at least 0 and below 1. Rows that the source data marks as test rows do not count towards
-    /// the validation fraction.
+    /// The fraction of rows used for validation, at least 0 and below 1. If the source data comes with its own test set, the fraction
+    /// applies to the remaining rows.
     /// </summary>
     [Id(2)]
     public double Validation { get; init; } = 0.1;
@@ -57,8 +57,8 @@ public sealed record SplitPolicy
     public SplitBoundary? TrainUntil { get; init; }
 
     /// <summary>
-    /// The boundary at which the validation split ends and the test split begins. The importer computes this boundary, as it does
-    /// <see cref="TrainUntil"/>.
+    /// The boundary at which the validation split ends and the test split begins. Like <see cref="TrainUntil"/>, this boundary is computed
+    /// by the importer.
     /// </summary>
     [Id(9)]
     public SplitBoundary? ValidationUntil { get; init; }

@@ -30,7 +30,7 @@ public sealed record TableOptions
 
     /// <summary>
     /// The column names, in file order. If you set column names, the file is assumed to have no header line. To replace the names in an
-    /// existing header line, set both <c>Names</c> and <see cref="Header"/> = true.
+    /// existing header line, also set <see cref="Header"/> to true.
     /// </summary>
     [Id(5)]
     public IReadOnlyList<string>? Names { get; init; }
@@ -41,15 +41,16 @@ public sealed record TableOptions
 
     /// <summary>
     /// Additional strings that mark a missing value in any column. The default markers, such as <c>NA</c>, <c>N/A</c>, <c>NULL</c> and
-    /// <c>-</c>, apply to number, date and boolean columns. Text columns use only the default markers that are least likely to be real
-    /// values.
+    /// <c>-</c>, apply to number, date and boolean columns. Text columns have a shorter list of default markers, because some markers could
+    /// be real text.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<string>? Missing { get; init; }
 
     /// <summary>
-    /// Whether missing-value markers such as <c>NA</c> are kept as ordinary values in text columns, where <c>NA</c> may mean Namibia. If
-    /// <c>KeepWords</c> is true, a text cell is missing only if it is empty or listed in <see cref="Missing"/>.
+    /// Whether missing-value markers such as <c>NA</c> are kept as ordinary values in text columns. For example, <c>NA</c> means Namibia in
+    /// a column of country codes. If <c>KeepWords</c> is true, a text cell is missing only if it is empty or listed in
+    /// <see cref="Missing"/>.
     /// </summary>
     [Id(9)]
     public bool? KeepWords { get; init; }

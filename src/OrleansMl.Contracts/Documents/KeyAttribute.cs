@@ -2,8 +2,9 @@ namespace OrleansMl.Contracts.Documents;
 
 /// <summary>
 /// Maps a property to a key of a YAML or JSON document. The parser, the JSON Schema and the reference pages are generated from these
-/// attributes. The property's initializer is the key's default, and the C# modifier <c>required</c> makes the key mandatory. Applied to a
-/// type, the attribute declares a mandatory boolean key that enables or disables the type's entire section of the document.
+/// attributes. The property's initializer is the key's default, and the C# modifier <c>required</c> makes the key mandatory. You can also
+/// put the attribute on a type that represents a section of the document. The section then gets a mandatory boolean key, such as
+/// <c>enabled</c>, that turns it on or off.
 /// </summary>
 /// <param name="text">A one-sentence description of the key.</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Class, AllowMultiple = true)]
@@ -22,23 +23,24 @@ public sealed class KeyAttribute(string text) : Attribute
     public string? Unset { get; init; }
 
     /// <summary>
-    /// The section types in which this key is allowed, separated by spaces, such as <c>adam adamw</c>. A section's type is the value of its
-    /// first key, which is usually <c>type</c>. If null, the key is allowed in sections of every type.
+    /// Restricts the key to certain types of section, listed with spaces between them. For example, <c>adam adamw</c> allows a key only for
+    /// those two optimizers. A section's type is the value of its first key, which is usually <c>type</c>. If null, the key is allowed in
+    /// sections of every type.
     /// </summary>
     public string? For { get; init; }
 
-    /// <summary>Whether the key is mandatory in the section types that <see cref="For"/> lists.</summary>
+    /// <summary>Whether the key is mandatory wherever <see cref="For"/> allows it.</summary>
     public bool Required { get; init; }
 
     /// <summary>
-    /// Whether the key accepts the value <c>none</c>, which disables the key's entire section and is then also the default. This setting
+    /// Whether the key can be set to <c>none</c> to turn off its whole section. If so, <c>none</c> is also the default. This setting
     /// applies only to the first key of a section.
     /// </summary>
     public bool OrNone { get; init; }
 
     /// <summary>
-    /// The concrete type that defines the nested keys, if the property is declared with a base type. If the document omits the key, the
-    /// parser creates an instance of the concrete type.
+    /// The concrete type to parse into when the property is declared with a base type. The concrete type determines which nested keys are
+    /// allowed. If the document omits the key, the parser creates an instance of the concrete type.
     /// </summary>
     public Type? As { get; init; }
 }

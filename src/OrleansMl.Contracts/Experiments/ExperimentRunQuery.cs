@@ -6,7 +6,9 @@ public sealed record ExperimentRunQuery
     /// <summary>The names of the experiments to search. If the list is empty, the query searches all experiments that the caller may read.</summary>
     public IReadOnlyList<string> Experiments { get; init; } = [];
 
-    /// <summary>The IDs or names of up to 50 runs to return, in the order given. A query that lists runs cannot also filter, sort or paginate.</summary>
+    /// <summary>
+    /// The IDs or names of up to 50 runs to return, in the order given. You cannot combine this list with filtering, sorting or pagination.
+    /// </summary>
     public IReadOnlyList<string> Runs { get; init; } = [];
 
     /// <summary>A filter in MLflow's syntax, such as <c>metrics.rmse &lt; 3 and params.depth = '4'</c>.</summary>
@@ -18,6 +20,8 @@ public sealed record ExperimentRunQuery
     /// <summary>The number of runs to skip.</summary>
     public int Offset { get; init; }
 
-    /// <summary>The maximum number of runs to return, from 1 to 50,000. If null, the limit is 100 runs, except that a CSV response contains all runs.</summary>
+    /// <summary>
+    /// The maximum number of runs to return, from 1 to 50,000. By default, a page has up to 100 runs, and a CSV download has all runs.
+    /// </summary>
     public int? Limit { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed record ExperimentRunTable
     /// </summary>
     public required IReadOnlyList<string> Metrics { get; init; }
 
-    /// <summary>Remarks about the result, such as a sort key that no run has.</summary>
+    /// <summary>Remarks about the result, such as a warning that you sorted by a key that none of the runs logged.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>The offset of the next page; null on the last page.</summary>

@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Features;
 [Alias("oml.FeatureResponse")]
 public sealed record FeatureResponse
 {
-    /// <summary>The number of the feature store snapshot from which all values in this response were read.</summary>
+    /// <summary>Identifies the snapshot of the feature store that was read. All values in the response come from this one snapshot.</summary>
     [Id(0)]
     public required long Snapshot { get; init; }
 

@@ -53,8 +53,8 @@ public sealed record FeatureViewSnapshot
     public string SavedBy { get; init; } = "";
 
     /// <summary>
-    /// The version of the feature view or model from which this view is derived; null if the source is a table. The source version is
-    /// determined when this view is saved.
+    /// If this view is derived from a model or another view, this property gives the version of that source. The source version is pinned
+    /// when you save this view. The value is null if the source is a table.
     /// </summary>
     [Id(12)]
     public string? Of { get; init; }

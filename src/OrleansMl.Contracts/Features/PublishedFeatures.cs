@@ -5,13 +5,16 @@ namespace OrleansMl.Contracts.Features;
 [Alias("oml.PublishedFeatures")]
 public sealed record PublishedFeatures
 {
-    /// <summary>The number of the feature store snapshot in which this data was published. A feature read may report a higher number, because all views share one sequence of snapshots.</summary>
+    /// <summary>
+    /// The feature store's snapshot number when this data was published. Publishing any view increases the store's snapshot number, so
+    /// later reads may report a higher one.
+    /// </summary>
     [Id(0)]
     public required long Snapshot { get; init; }
 
     /// <summary>
-    /// The dataset version from which the features were computed, as <c>name@version</c>. If the feature view reads an event topic, the
-    /// view also serves the events that arrived after this dataset version.
+    /// The dataset version from which the features were computed, as <c>name@version</c>. If the view reads from an event topic, its
+    /// features also include newer events that are not yet in this version.
     /// </summary>
     [Id(1)]
     public string Dataset { get; init; } = "";

@@ -14,8 +14,8 @@ public sealed record AdaptiveClipSpec
     public double Quantile { get; init; } = 0.5;
 
     /// <summary>
-    /// The rate at which the clipping norm adapts. The clipping norm is multiplied by an exponential factor after each round, and the rate
-    /// scales that factor's exponent.
+    /// The rate at which the clipping norm adapts. A higher rate changes the norm faster. After each round, the norm is multiplied by
+    /// exp(rate × gap). The gap is the target fraction of unclipped updates minus the observed fraction.
     /// </summary>
     [Id(1)]
     [Key("The rate at which the clipping norm (clip) adapts.")]

@@ -8,12 +8,12 @@ namespace OrleansMl.Contracts.Federated;
 public sealed record CohortSpec
 {
     /// <summary>
-    /// The device labels that make a device eligible, with the allowed values of each label. A device must have one of the allowed values
-    /// for every listed label. If no labels are listed, all devices are eligible.
+    /// Selects devices by their labels. For each label, list the values that you accept. A device is eligible only if it matches on every
+    /// listed label. If no labels are listed, all devices are eligible.
     /// </summary>
     [Id(0)]
     [Key(
-        "The allowed values for each device label. To be eligible, a device must have one of the allowed values for every listed label.",
+        "Selects devices by their labels. For each label, list the values that you accept. A device is eligible only if it matches on every listed label.",
         Unset = "every device"
     )]
     [Count(1, 50, Keys = "labels", MostEach = 1_000)]
@@ -30,7 +30,7 @@ public sealed record CohortSpec
 
     /// <summary>The number of device updates that each round aims to collect, 1 or more.</summary>
     [Id(2)]
-    [Key("The target number of updates.")]
+    [Key("The number of device updates that each round aims to collect.")]
     [Range(1, 10_000_000)]
     public int Size { get; init; } = 10;
 
@@ -46,10 +46,13 @@ public sealed record CohortSpec
     [Range(0, 1, Above = true)]
     public double Rate { get; init; }
 
-    /// <summary>The over-provisioning factor, 1 or more: the number of devices admitted, divided by the target number of updates.</summary>
+    /// <summary>
+    /// Admits extra devices to a round in case some drop out. For example, with 1.3, a round that aims for 100 updates admits 130 devices.
+    /// The factor must be 1 or more.
+    /// </summary>
     [Id(4)]
     [Key(
-        "The over-provisioning factor: the number of devices admitted, divided by the target number of updates.",
+        "Admits extra devices to a round in case some drop out. For example, with 1.3, a round that aims for 100 updates admits 130 devices.",
         Unset = "1.3, or 1 if devices are sampled"
     )]
     [Range(1, 100)]
@@ -76,9 +79,9 @@ public sealed record CohortSpec
     [Range(0, 2_592_000)]
     public TimeSpan Pause { get; init; }
 
-    /// <summary>The number of rounds that a device skips after taking part in one.</summary>
+    /// <summary>After a device takes part in a round, it sits out this many rounds.</summary>
     [Id(8)]
-    [Key("The number of rounds that a device skips after taking part in one.")]
+    [Key("After a device takes part in a round, it sits out this many rounds.")]
     [Range(0, 1_000)]
     public int SitOutRounds { get; init; }
 }

@@ -50,16 +50,16 @@ public sealed record CombinedRound
     public PrivacySpent? Privacy { get; init; }
 
     /// <summary>
-    /// The model's own weights, without extra tensors such as SCAFFOLD's control variate that <see cref="Base"/> also contains. The value
-    /// is null if there are no extra tensors, or if this round does not register a model version.
+    /// A file with only the model's weights. By contrast, <see cref="Base"/> can also contain extra tensors, such as SCAFFOLD's control
+    /// variate. The value is null if there are no extra tensors, or if this round does not register a model version.
     /// </summary>
     [Id(9)]
     public ArtifactId? Weights { get; init; }
 
     /// <summary>
     /// The individual models of a job that trains several models. The list of models is empty unless this round registers or evaluates
-    /// them. In a job with several models, <see cref="Onnx"/> and <see cref="Weights"/> describe the first model, and
-    /// <see cref="Evaluations"/> describes the model with the lowest loss.
+    /// them. In a job with several models, <see cref="Onnx"/> and <see cref="Weights"/> describe the first model. <see cref="Evaluations"/>
+    /// describes the model with the lowest loss.
     /// </summary>
     [Id(10)]
     public IReadOnlyList<ClusterModel> Clusters { get; init; } = [];

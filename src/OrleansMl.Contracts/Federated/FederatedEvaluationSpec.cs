@@ -20,8 +20,8 @@ public sealed record FederatedEvaluationSpec
     public int Every { get; init; } = 1;
 
     /// <summary>
-    /// The number of rounds between evaluations on the devices, or 0 to disable them. In an on-device evaluation, each device scores the
-    /// weights that it received before it trains.
+    /// The number of rounds between evaluations on the devices, or 0 to disable them. In those rounds, each device first evaluates the
+    /// model that it received, and then trains.
     /// </summary>
     [Id(3)]
     public int DevicesEvery { get; init; }

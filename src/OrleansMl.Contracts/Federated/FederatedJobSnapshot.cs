@@ -87,7 +87,7 @@ public sealed record FederatedJobSnapshot
     [Id(18)]
     public long BytesUp { get; init; }
 
-    /// <summary>The number of times that Poisson sampling selected fewer devices than a round needs, so that the devices had to be sampled again.</summary>
+    /// <summary>How many times Poisson sampling had to be repeated because it selected too few devices for a round.</summary>
     [Id(19)]
     public int ResampledCohorts { get; init; }
 

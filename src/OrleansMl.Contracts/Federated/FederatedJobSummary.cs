@@ -11,7 +11,7 @@ public sealed record FederatedJobSummary
     /// <summary>The job's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The model under which the job registers versions.</summary>
+    /// <summary>The model name under which the job registers new versions.</summary>
     public required string Model { get; init; }
 
     /// <summary>The job's phase.</summary>

@@ -12,24 +12,23 @@ public sealed record FederatedModel
     public ModelVersionId? Start { get; init; }
 
     /// <summary>
-    /// The training configuration for the initial model. A training run named <c>JOB-start</c>, where <c>JOB</c> is the job's name, trains
-    /// the initial model.
+    /// The training configuration for the initial model. That model is trained in a run named <c>JOB-start</c>, where <c>JOB</c> is the job's name.
     /// </summary>
     [Id(1)]
     public string? Config { get; init; }
 
-    /// <summary>The model under which the job registers new versions.</summary>
+    /// <summary>The model name under which the job registers new versions.</summary>
     [Id(2)]
     public required string RegisterAs { get; init; }
 
     /// <summary>
-    /// The number of rounds between registered model versions, or 0 to register only the final version. A model version is always
+    /// How often the job registers a model version, in rounds. Set to 0 to register only the final model. A model version is always
     /// registered after the last round.
     /// </summary>
     [Id(3)]
     public int RegisterEvery { get; init; }
 
-    /// <summary>Name patterns, such as <c>heads.*</c>, that select the model parameters that each device keeps for itself instead of sharing them.</summary>
+    /// <summary>The model parameters that stay on each device and are not shared. Select them with name patterns, such as <c>heads.*</c>.</summary>
     [Id(4)]
     public IReadOnlyList<string> Personal { get; init; } = [];
 

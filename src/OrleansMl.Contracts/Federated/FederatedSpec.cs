@@ -60,7 +60,7 @@ public sealed record FederatedSpec
     [Id(12)]
     public required StoppingSpec Stop { get; init; }
 
-    /// <summary>The rules for moving an alias to a model version that the job registers, or null to never move an alias.</summary>
+    /// <summary>The rules for promoting the job's model versions to an alias, such as <c>champion</c>. Null turns promotion off.</summary>
     [Id(13)]
     public PromotionSpec? Promotion { get; init; }
 

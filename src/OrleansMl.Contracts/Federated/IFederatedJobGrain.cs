@@ -22,8 +22,8 @@ public interface IFederatedJobGrain : IGrainWithStringKey
     Task<FederatedJobSnapshot?> GetAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Waits up to about 15 seconds for the job's revision number to differ from <c>seen</c>. Returns the job's current state, or null if
-    /// the job does not exist.
+    /// Waits up to about 15 seconds for the job to change. In <c>seen</c>, pass the last revision number that you received. Returns the
+    /// job's current state, or null if the job does not exist.
     /// </summary>
     [AlwaysInterleave]
     [ClientAccess(Permission.Read, ClientScope.Checked)]

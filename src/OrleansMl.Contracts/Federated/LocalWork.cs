@@ -9,13 +9,19 @@ public sealed record LocalWork
 {
     /// <summary>The number of passes over the local examples, 1 or more.</summary>
     [Id(0)]
-    [Key("Passes over a device's examples.", Unset = "1, unless steps are given")]
+    [Key(
+        "The number of passes that a device makes over its examples in each round.",
+        Unset = "1, unless steps are given"
+    )]
     [Range(1, 10_000)]
     public int? Epochs { get; init; } = 1;
 
     /// <summary>The number of optimizer steps, 1 or more. The value is null if <see cref="Epochs"/> sets the amount of training instead.</summary>
     [Id(1)]
-    [Key("Optimizer steps, instead of epochs.", Unset = "by epochs")]
+    [Key(
+        "The number of optimizer steps per round, as an alternative to 'epochs'.",
+        Unset = "by epochs"
+    )]
     [Range(1, 1_000_000)]
     public int? Steps { get; init; }
 
@@ -37,9 +43,13 @@ public sealed record LocalWork
     [Range(0, 1, Above = true)]
     public double Decay { get; init; } = 1;
 
-    /// <summary>The maximum number of examples that count towards an update's weight in the aggregation.</summary>
+    /// <summary>
+    /// Limits the influence of devices with a lot of data. Each update is weighted by its device's number of examples, up to this limit.
+    /// </summary>
     [Id(5)]
-    [Key("Updates are weighted by their example count, which is capped at this value.")]
+    [Key(
+        "Limits the influence of devices with a lot of data. Each update is weighted by its device's number of examples, up to this limit."
+    )]
     [Range(1, 1_000_000_000)]
     public int MaxExamples { get; init; } = 10_000;
 

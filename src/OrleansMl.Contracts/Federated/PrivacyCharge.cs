@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>An entry in a job's privacy accounting, which covers consecutive rounds with the same noise multiplier and sampling rate.</summary>
+/// <summary>An entry in a job's privacy accounting. One entry covers consecutive rounds with the same noise multiplier and sampling rate.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PrivacyCharge")]
 public sealed record PrivacyCharge
@@ -18,8 +18,9 @@ public sealed record PrivacyCharge
     public required long Rounds { get; init; }
 
     /// <summary>
-    /// The probability that a round had enough devices only because one particular device was sampled, averaged over the rounds (0 to 1).
-    /// When a round depends on one device, sampling does not hide that device's participation and so does not amplify its privacy.
+    /// The probability that a round gives a device no privacy amplification, from 0 to 1. Sampling normally amplifies privacy by hiding
+    /// whether a device took part. That protection is lost if the round needed this very device to reach its minimum size. The probability
+    /// is averaged over the rounds.
     /// </summary>
     [Id(3)]
     public double UnamplifiedProbability { get; init; }

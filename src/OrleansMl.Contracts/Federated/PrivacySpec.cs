@@ -10,7 +10,7 @@ public sealed record PrivacySpec
     /// <summary>Where the noise is added.</summary>
     [Id(0)]
     [Key(
-        "Where noise is added: to the sum on the server, or to the update on each device.",
+        "Where noise is added. With 'central', noise is added to the sum of all updates. With 'local', each device adds noise to its own update.",
         OrNone = true
     )]
     [Words("none", "central", "local")]
@@ -70,7 +70,7 @@ public sealed record PrivacySpec
     /// <summary>The privacy budget of a device across all jobs; 0 means unlimited.</summary>
     [Id(7)]
     [Key(
-        "Each device's total privacy budget across all jobs; 0 means unlimited. A limit requires a cohort selection method that samples devices.",
+        "Each device's total privacy budget across all jobs; 0 means unlimited. To use a limit, set 'cohort.selection' to 'sample' or 'poisson'.",
         For = "central local"
     )]
     [Range(0, 1_000_000)]

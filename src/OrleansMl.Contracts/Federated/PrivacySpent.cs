@@ -15,7 +15,7 @@ public sealed record PrivacySpent
 
     /// <summary>
     /// The noise and sampling settings of past rounds, from which ε is computed. After a restart, the privacy accountant recomputes ε from
-    /// the stored charges.
+    /// these records.
     /// </summary>
     [Id(2)]
     public IReadOnlyList<PrivacyCharge> Charges { get; init; } = [];

@@ -6,7 +6,7 @@ public enum RoundPhase
     /// <summary>Devices are training, and updates are accepted.</summary>
     Open = 0,
 
-    /// <summary>The round no longer accepts updates, and the server is finishing the sums of the accepted updates.</summary>
+    /// <summary>The round no longer accepts updates, and the server is adding up those that it accepted.</summary>
     Sealing = 1,
 
     /// <summary>The new weights are being computed.</summary>

@@ -53,13 +53,13 @@ public sealed record RoundRecord
 
     /// <summary>
     /// The number of devices that reached each of the <see cref="RoundSteps"/>, as reported by gateways. A device that reached a step is
-    /// also counted in all earlier steps. The step counts are empty for rounds that an older release ran.
+    /// also counted in all earlier steps. The counts are empty if the round ran on an older release of OrleansMl.
     /// </summary>
     [Id(11)]
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();
 
     /// <summary>
-    /// The model versions that the round registered, one per model, if the job trains several models. <see cref="Version"/> is the first
+    /// If the job trains several models, this list holds the version that the round registered for each. <see cref="Version"/> is the first
     /// entry of <c>Versions</c>.
     /// </summary>
     [Id(12)]

@@ -19,12 +19,12 @@ public sealed record ScreeningSpec
     public OversizedUpdate Clip { get; init; }
 
     /// <summary>
-    /// Rejects an update whose norm exceeds this multiple of the median update norm of the previous round. A value of 0 disables the
-    /// outlier check.
+    /// Rejects unusually large updates. For example, with 3, an update's norm may be at most 3 times the median norm in the previous round.
+    /// A value of 0 disables the outlier check.
     /// </summary>
     [Id(2)]
     [Key(
-        "Rejects updates whose norm exceeds this multiple of the previous round's median. Set to 0 to disable the check."
+        "Rejects unusually large updates. For example, with 3, an update's norm may be at most 3 times the median norm in the previous round. Set to 0 to disable the check."
     )]
     [Range(0, 1_000_000)]
     public double OutlierFactor { get; init; }
@@ -35,7 +35,7 @@ public sealed record ScreeningSpec
     /// </summary>
     [Id(3)]
     [Key(
-        "Rejects updates whose cosine similarity to the previous round's result is below this value. Set to -1 to disable the check."
+        "Rejects updates whose cosine similarity to the previous round's weight change is below this value. Set to -1 to disable the check."
     )]
     [Range(-1, 1)]
     public double MinCosine { get; init; } = -1;
@@ -46,18 +46,17 @@ public sealed record ScreeningSpec
     /// </summary>
     [Id(4)]
     [Key(
-        "Rejects an update that increases the loss on the central dataset by more than this factor. Set to 0 to disable the check. Costs one pass over the dataset per update."
+        "Rejects an update that increases the loss on the server's evaluation dataset by more than this factor. Set to 0 to disable the check. The check costs one pass over the dataset per update."
     )]
     [Range(0, 1_000_000)]
     public double MaxLossRatio { get; init; }
 
     /// <summary>
-    /// The number of rejected updates within 30 days after which a device is blocked. Only updates that were rejected because of their
-    /// content count towards blocking a device.
+    /// A device is blocked once this many of its updates are rejected within 30 days. A rejection counts only if the update's content was at fault.
     /// </summary>
     [Id(5)]
     [Key(
-        "The number of rejected updates within 30 days after which a device is blocked. Only updates rejected because of their content count."
+        "A device is blocked once this many of its updates are rejected within 30 days. A rejection counts only if the update's content was at fault."
     )]
     [Range(1, 1_000)]
     public int QuarantineAfter { get; init; } = 3;

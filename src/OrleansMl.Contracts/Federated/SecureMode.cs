@@ -7,8 +7,8 @@ public enum SecureMode
     HonestButCurious = 0,
 
     /// <summary>
-    /// The server may be malicious. To detect a malicious server, devices sign their keys and check that they all received the same list of
-    /// remaining devices.
+    /// The server may be malicious. To detect a malicious server, devices sign their keys. They also check that the server gave everyone
+    /// the same list of devices still in the round.
     /// </summary>
     Active = 1,
 }

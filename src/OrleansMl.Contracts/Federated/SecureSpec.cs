@@ -14,22 +14,24 @@ public sealed record SecureSpec
     public SecureMode Mode { get; init; }
 
     /// <summary>
-    /// The minimum fraction of a round's starting devices that must send an update, above 0.5 and at most 1. If too few devices send an
+    /// The fraction of the devices in a round that must send an update, above 0.5 and at most 1. If too few devices send an
     /// update, the round fails and no update is revealed.
     /// </summary>
     [Id(1)]
     [Key(
-        "Of the devices that start a round, the minimum fraction that must deliver an update. If fewer deliver one, the round fails and no update is revealed."
+        "At least this fraction of the devices that start a round must deliver an update. Otherwise, the round fails and no update is revealed."
     )]
     [Range(0.5, 1, Above = true)]
     public double Threshold { get; init; } = 0.67;
 
     /// <summary>
-    /// The width in bits of the integers in which masked updates are summed, 32 or 64. Sums are computed modulo 2³² or 2⁶⁴, depending on
+    /// The integer width used to sum masked updates: 32 or 64 bits. Sums are computed modulo 2³² or 2⁶⁴, depending on
     /// the width.
     /// </summary>
     [Id(2)]
-    [Key("The ring size in bits, 32 or 64. Sums are computed modulo 2 to this power.")]
+    [Key(
+        "The integer width used to sum masked updates: 32 or 64 bits. Sums are computed modulo 2^32 or 2^64, respectively."
+    )]
     [Range(32, 64)]
     public int RingBits { get; init; } = 32;
 
@@ -39,9 +41,9 @@ public sealed record SecureSpec
     [Range(4, 1 << 24)]
     public int Levels { get; init; } = 65_536;
 
-    /// <summary>The clipping limit for the absolute value of each element of an update.</summary>
+    /// <summary>Each element of an update is clipped to plus or minus this value.</summary>
     [Id(4)]
-    [Key("The clipping limit for the absolute value of each element of an update.")]
+    [Key("Each element of an update is clipped to plus or minus this value.")]
     [Range(0, 1_000_000, Above = true)]
     public double ValueRange { get; init; } = 1;
 
@@ -52,12 +54,11 @@ public sealed record SecureSpec
     public TimeSpan StepTime { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The fraction of devices that may collude. The colluding fraction determines the number of neighbours with which each device
-    /// exchanges secret shares.
+    /// The fraction of devices that may collude. This fraction determines how many peers each device exchanges secret shares with.
     /// </summary>
     [Id(6)]
     [Key(
-        "The fraction of devices that may collude. This fraction determines each device's number of neighbours."
+        "The fraction of devices that may collude. This fraction determines how many peers each device exchanges secret shares with."
     )]
     [Range(0, 0.5, Below = true)]
     public double Adversaries { get; init; } = 0.05;

@@ -9,7 +9,7 @@ public sealed record StoppingSpec
 {
     /// <summary>The number of successful rounds after which the job ends, 1 or more.</summary>
     [Id(0)]
-    [Key("The total number of successful rounds.")]
+    [Key("The job ends after this many successful rounds.")]
     [Range(1, 1_000_000)]
     public required int Rounds { get; init; }
 
@@ -19,13 +19,13 @@ public sealed record StoppingSpec
     /// </summary>
     [Id(1)]
     [Key(
-        "Conditions on the latest metrics, in promotion rule syntax. The job ends when any of them holds."
+        "The job ends as soon as its latest metrics meet any of these conditions. The syntax is the same as in promotion rules."
     )]
     [Count(0, 32)]
     [Text("a condition such as 'accuracy >= 0.85'", 1_000)]
     public IReadOnlyList<string> When { get; init; } = [];
 
-    /// <summary>The number of consecutive failed rounds at which the job fails.</summary>
+    /// <summary>The job fails after this many consecutive failed rounds.</summary>
     [Id(2)]
     [Key(
         "The job fails after this many consecutive failed rounds. Rounds with too few devices count as failed.",

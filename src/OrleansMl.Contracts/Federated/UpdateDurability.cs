@@ -13,7 +13,7 @@ public enum UpdateDurability
     Each = 1,
 
     /// <summary>
-    /// Updates are kept in memory until the round ends. With in-memory updates, a silo that fails loses the updates that it accepted in the
+    /// Updates are kept in memory until the round ends. If a silo fails, it loses the updates that it accepted in the
     /// current round.
     /// </summary>
     Memory = 2,

@@ -12,7 +12,7 @@ public enum UpdateEncoding
     /// <summary>The device quantizes its update to 4 bits per value, with one scale factor per 1,024 values.</summary>
     Int4 = 2,
 
-    /// <summary>The device sends only the update's values with the largest magnitudes, together with their indices.</summary>
+    /// <summary>The device sends only the largest values of its update (by magnitude), together with their indices.</summary>
     TopK = 3,
 
     /// <summary>

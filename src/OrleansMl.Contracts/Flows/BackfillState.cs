@@ -3,10 +3,10 @@ namespace OrleansMl.Contracts.Flows;
 /// <summary>The progress of a backfill, which runs a flow for past dataset versions or scheduled times.</summary>
 public sealed record BackfillState
 {
-    /// <summary>The backfill's flow runs that succeeded.</summary>
+    /// <summary>The runs in this backfill that succeeded.</summary>
     public IReadOnlyList<string> Succeeded { get; init; } = [];
 
-    /// <summary>The backfill's flow runs that failed, each with the reason for its failure.</summary>
+    /// <summary>The runs in this backfill that failed, each with the reason for its failure.</summary>
     public IReadOnlyDictionary<string, string> Failed { get; init; } =
         new Dictionary<string, string>();
 }

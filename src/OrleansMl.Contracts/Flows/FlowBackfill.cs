@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Flows;
 [Alias("oml.FlowBackfill")]
 public sealed record FlowBackfill
 {
-    /// <summary>The dataset for whose past versions the flow is run. If null, the flow is run for past scheduled times instead.</summary>
+    /// <summary>The backfill runs the flow for past versions of this dataset. If null, the flow is run for past scheduled times instead.</summary>
     [Id(0)]
     public string? Dataset { get; init; }
 
@@ -17,12 +17,12 @@ public sealed record FlowBackfill
     [Id(2)]
     public int? LastVersion { get; init; }
 
-    /// <summary>The start of the time range whose scheduled runs are backfilled.</summary>
+    /// <summary>The start of the time range to backfill.</summary>
     [Id(3)]
     public DateTimeOffset? From { get; init; }
 
     /// <summary>
-    /// The end of the time range whose scheduled runs are backfilled. If the end is null or in the future, the range ends at the current
+    /// The end of the time range to backfill. If the end is null or in the future, the range ends at the current
     /// time.
     /// </summary>
     [Id(4)]

@@ -23,12 +23,15 @@ public sealed record FlowRunRequest
     public JsonElement? Event { get; init; }
 
     /// <summary>
-    /// The name of the step to rerun, together with the steps that depend on it. All remaining steps reuse their results from an earlier
+    /// The name of the step to rerun. The steps that depend on it are also rerun. All other steps reuse their results from an earlier
     /// run.
     /// </summary>
     public string? From { get; init; }
 
-    /// <summary>The ID of the earlier run whose results are reused when only some steps are rerun. If null, the flow's latest run is used.</summary>
+    /// <summary>
+    /// When you rerun only some steps, the other steps take their results from the run with this ID. If null, the flow's latest run is
+    /// used.
+    /// </summary>
     [JsonIgnore]
     public string? SourceRunId
     {
@@ -36,7 +39,10 @@ public sealed record FlowRunRequest
         init => Of = value;
     }
 
-    /// <summary>The ID of the earlier run whose results are reused when only some steps are rerun. If null, the flow's latest run is used.</summary>
+    /// <summary>
+    /// When you rerun only some steps, the other steps take their results from the run with this ID. If null, the flow's latest run is
+    /// used.
+    /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Of { get; init; }
 }

@@ -35,7 +35,7 @@ public sealed record FlowSnapshot
     [Id(6)]
     public IReadOnlyList<DateTimeOffset> Next { get; init; } = [];
 
-    /// <summary>Descriptions of what triggers the flow apart from its schedule, such as new data or an alert. Each entry describes one trigger.</summary>
+    /// <summary>A description of each event that triggers the flow, such as new data or an alert. The flow's schedule is not included.</summary>
     [Id(7)]
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
@@ -48,7 +48,7 @@ public sealed record FlowSnapshot
     public ScheduleFiring? Pending { get; init; }
 
     /// <summary>
-    /// The outcome of each time that the flow was triggered, newest first. In each entry, <see cref="ScheduleFiring.Job"/> is the ID of the
+    /// What happened each time the flow was triggered, newest first. In each entry, <see cref="ScheduleFiring.Job"/> is the ID of the
     /// flow run.
     /// </summary>
     [Id(10)]

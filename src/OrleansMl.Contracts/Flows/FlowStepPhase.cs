@@ -15,12 +15,11 @@ public enum FlowStepPhase
     /// <summary>The step succeeded.</summary>
     Succeeded = 2,
 
-    /// <summary>The step did not run, because its condition was false or a step that it depends on did not have the required outcome.</summary>
+    /// <summary>The step did not run. Either its condition was false, or an upstream step did not end with the required outcome.</summary>
     Skipped = 3,
 
     /// <summary>
-    /// The step ran but had a negative result, such as rows that failed validation. The negative result stops the steps that depend on this
-    /// step.
+    /// The step ran but had a negative result, such as rows that failed validation. Such a result stops the downstream steps.
     /// </summary>
     Refused = 4,
 

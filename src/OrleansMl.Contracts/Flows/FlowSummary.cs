@@ -14,10 +14,10 @@ public sealed record FlowSummary
     /// <summary>The next scheduled run time; null if the flow does not run on a schedule.</summary>
     public DateTimeOffset? Next { get; init; }
 
-    /// <summary>Descriptions of what triggers the flow apart from its schedule, such as new data or an alert. Each entry describes one trigger.</summary>
+    /// <summary>A description of each event that triggers the flow, such as new data or an alert. The flow's schedule is not included.</summary>
     public IReadOnlyList<string> Awaited { get; init; } = [];
 
-    /// <summary>The outcome of the most recent time that the flow was triggered.</summary>
+    /// <summary>What happened the last time the flow was triggered.</summary>
     public ScheduleFiring? LastFiring { get; init; }
 
     /// <summary>When the flow was created.</summary>

@@ -16,7 +16,10 @@ public interface IFlowGrain : IGrainWithStringKey
     /// <summary>Creates or replaces the flow, and returns once the change is durable. Saving an unchanged definition has no effect.</summary>
     /// <param name="document">The flow's definition, as YAML.</param>
     /// <param name="by">The caller's name.</param>
-    /// <param name="expected">If a revision is given, the flow is saved only if that is its current revision. Pass 0 to require that the flow does not exist yet.</param>
+    /// <param name="expected">
+    /// Guards against concurrent edits: the save succeeds only if the flow is still at this revision. Pass null to skip the check. Pass 0
+    /// to require that the flow does not exist yet.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidInputException">The flow's definition is invalid. The exception's details give the location of each error.</exception>
     /// <exception cref="ConflictException">The flow's current revision differs from the revision that the caller expected.</exception>
@@ -68,7 +71,10 @@ public interface IFlowGrain : IGrainWithStringKey
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 
-    /// <summary>Notifies the flow that a trigger may have occurred. The flow checks its triggers shortly afterwards, even if its silo crashes. The call does not wait for the flow's other calls to finish, which prevents deadlocks.</summary>
+    /// <summary>
+    /// Notifies the flow that a trigger may have occurred. The flow checks its triggers shortly afterwards, even if its silo crashes. To
+    /// prevent deadlocks, this method can run while the grain is busy with other calls.
+    /// </summary>
     [AlwaysInterleave]
     [Alias("Notice")]
     Task NoticeAsync(CancellationToken cancellationToken);
@@ -85,7 +91,7 @@ public interface IFlowGrain : IGrainWithStringKey
     [Alias("Take")]
     Task TakeAsync(string topic, string cause, string ask, CancellationToken cancellationToken);
 
-    /// <summary>Records that a run of this flow has ended. If the run completed all its steps, the flows that this flow triggers are notified.</summary>
+    /// <summary>Records that a run of this flow has ended. If the run completed all its steps, any downstream flows are notified.</summary>
     /// <param name="run">The run.</param>
     /// <param name="error">The reason for the failure; null if the run did not fail.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -51,7 +51,7 @@ public static class HistoryMetrics
     /// <summary>The total memory of the silo's machine, or the memory limit if the silo runs in a container.</summary>
     public const string MemoryTotalBytes = "memory_total_bytes";
 
-    /// <summary>The used fraction of the disk that holds the silo's data directory.</summary>
+    /// <summary>The fraction of disk space in use, on the disk that holds the silo's data directory.</summary>
     public const string Disk = "disk";
 
     /// <summary>The free space on the disk that holds the silo's data directory.</summary>

@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.History;
 
-/// <summary>The kind of subject whose metrics a <see cref="MetricHistory"/> contains, such as a silo or a model.</summary>
+/// <summary>The kind of resource that a <see cref="MetricHistory"/> describes, such as a silo or a model.</summary>
 public enum HistoryScope
 {
-    /// <summary>The history contains totals over all projects that the caller may read. A history with this scope has an empty name.</summary>
+    /// <summary>The history contains totals over all projects that the caller may read. The history's <c>Name</c> property is empty.</summary>
     Cluster = 0,
 
     /// <summary>The history covers a silo's CPU, GPUs, memory and disk.</summary>
@@ -15,6 +15,9 @@ public enum HistoryScope
     /// <summary>The history covers a model's requests, errors and latency, across all versions and silos.</summary>
     Model = 3,
 
-    /// <summary>The history covers the drift and missing values of a monitored model's inputs. A history with this scope has the model's name.</summary>
+    /// <summary>
+    /// The history covers the drift and missing values of a monitored model's inputs. The history's <c>Name</c> property identifies the
+    /// model.
+    /// </summary>
     Inputs = 4,
 }

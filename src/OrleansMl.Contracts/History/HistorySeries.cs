@@ -16,8 +16,8 @@ public sealed record HistorySeries
     public required IReadOnlyList<double?> Values { get; init; }
 
     /// <summary>
-    /// The metric's value over the whole time range. This value is the total for a count, the percentile over all requests for a latency,
-    /// and otherwise the mean.
+    /// The metric's value over the whole time range. Counts are summed, and latency percentiles are computed over all requests. All other
+    /// metrics are averaged.
     /// </summary>
     public double? Overall { get; init; }
 

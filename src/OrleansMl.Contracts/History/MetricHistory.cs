@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.History;
 /// <summary>The metrics of a model, silo or project over time, as the cluster recorded them.</summary>
 public sealed record MetricHistory
 {
-    /// <summary>The kind of subject whose metrics the history contains, such as a silo or a model.</summary>
+    /// <summary>The kind of resource that the history describes, such as a silo or a model.</summary>
     public required HistoryScope Scope { get; init; }
 
     /// <summary>The name of the model, silo or project.</summary>
@@ -25,8 +25,8 @@ public sealed record MetricHistory
     public IReadOnlyList<HistorySeries> Series { get; init; } = [];
 
     /// <summary>
-    /// The model's version registrations, alias moves and alerts during the time range, oldest first. The list is empty if the history was
-    /// returned as part of a list of histories.
+    /// The model's version registrations, alias moves and alerts during the time range, oldest first. These events are included only when
+    /// you request a single model's history.
     /// </summary>
     public IReadOnlyList<HistoryMark> Marks { get; init; } = [];
 

@@ -26,10 +26,10 @@ public sealed record FunctionAnalysis
     /// <summary>The fraction of rows on which this labeling function and another function vote for different classes.</summary>
     public double Conflicts { get; init; }
 
-    /// <summary>The number of the labeling function's votes that match the row's human label.</summary>
+    /// <summary>The number of rows on which the function's vote matches the human label.</summary>
     public long Correct { get; init; }
 
-    /// <summary>The number of the labeling function's votes that contradict the row's human label.</summary>
+    /// <summary>The number of rows on which the function's vote contradicts the human label.</summary>
     public long Incorrect { get; init; }
 
     /// <summary>

@@ -26,7 +26,7 @@ public sealed record LabelingAnalysis
     /// <summary>Pairs of labeling functions whose votes are correlated, and therefore do not count as independent evidence.</summary>
     public IReadOnlyList<CorrelatedFunctions> Correlated { get; init; } = [];
 
-    /// <summary>The labeling functions that had to be run on some or all rows. The votes of functions that are not listed came from the cache.</summary>
+    /// <summary>The labeling functions that had to be run on some or all rows. For all other functions, cached votes were used.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 
     /// <summary>Warnings and remarks about the analysis. Each entry has one or two sentences.</summary>

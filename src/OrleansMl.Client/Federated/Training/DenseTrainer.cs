@@ -21,7 +21,7 @@ internal sealed class DenseTrainer
         _network =
             task.Plan.Model.Network
             ?? throw new NotSupportedException(
-                $"The model of job '{task.Job}' has layers other than dense ones, which this trainer does not support. Supply your own training delegate."
+                $"The model of job '{task.Job}' has layers other than dense ones. This trainer supports only dense layers. Supply your own training delegate."
             );
         if (examples.Width != _network.Inputs)
             throw new ArgumentException(

@@ -82,12 +82,15 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
         Path().Add("resume").PostAsync<ConsumerGroupSnapshot>(cancellationToken);
 
     /// <summary>Sets the position in the topic at which the consumer group continues reading.</summary>
-    /// <param name="position">The new position: <c>earliest</c>, <c>latest</c>, a time (ISO 8601), or a comma-separated list with the next position in each partition.</param>
+    /// <param name="position">
+    /// The new position: <c>earliest</c>, <c>latest</c>, a time (ISO 8601), or a comma-separated list of offsets. The list gives the next
+    /// offset to read in each partition.
+    /// </param>
     /// <param name="recompute">Whether a subscription scores the replayed events again and publishes the predictions as new events.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">
-    /// The consumer group does not exist, the position is invalid, or the cluster did not respond. The client does not retry a call that
-    /// got no response, because the cluster may have applied the call.
+    /// The consumer group does not exist, the position is invalid, or the cluster did not respond. If no response arrives, the client does
+    /// not retry, because the change may already have been applied.
     /// </exception>
     public Task<ConsumerGroupSnapshot> SeekAsync(
         string position,
@@ -118,8 +121,8 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     /// <summary>Retries the given dead letters, or all dead letters if no ID is given.</summary>
     /// <returns>The number of dead letters affected.</returns>
     /// <exception cref="OrleansMlException">
-    /// A dead letter's ID is invalid, or the cluster did not respond. The client does not retry a call that got no response, because the
-    /// cluster may have applied the call.
+    /// A dead letter's ID is invalid, or the cluster did not respond. If no response arrives, the client does not retry, because the change
+    /// may already have been applied.
     /// </exception>
     public Task<long> RetryDeadAsync(
         IReadOnlyList<string>? ids = null,
@@ -129,8 +132,8 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
     /// <summary>Removes the given dead letters, or all dead letters if no ID is given.</summary>
     /// <returns>The number of dead letters removed.</returns>
     /// <exception cref="OrleansMlException">
-    /// A dead letter's ID is invalid, or the cluster did not respond. The client does not retry a call that got no response, because the
-    /// cluster may have applied the call.
+    /// A dead letter's ID is invalid, or the cluster did not respond. If no response arrives, the client does not retry, because the change
+    /// may already have been applied.
     /// </exception>
     public Task<long> DiscardDeadAsync(
         IReadOnlyList<string>? ids = null,
@@ -153,8 +156,8 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
 
     /// <summary>Reports that processing an event failed.</summary>
     /// <exception cref="OrleansMlException">
-    /// Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond. The client does not retry a call that got no
-    /// response, because the cluster may have applied the call.
+    /// Another consumer owns the partition (<c>conflict</c>), or the cluster did not respond. If no response arrives, the client does not
+    /// retry, because the change may already have been applied.
     /// </exception>
     public Task<NackAnswer> NackAsync(
         NackRequest request,

@@ -3,19 +3,19 @@ using OrleansMl.Contracts;
 namespace OrleansMl.Client.Serving.Resilience;
 
 /// <summary>
-/// Options for the circuit breaker, which temporarily avoids unresponsive endpoints. The circuit breaker counts a request as failed only if
-/// it gets no response at all, not if it gets an error response.
+/// Options for the circuit breaker, which temporarily avoids unresponsive endpoints. A request counts as failed only if the endpoint does
+/// not respond at all. Error responses do not count as failures.
 /// </summary>
 public sealed class BreakerOptions
 {
     /// <summary>
-    /// The fraction of an endpoint's requests that must get no response for the circuit to open. The fraction must be above 0 and at most
+    /// The circuit opens when an endpoint fails to respond to this fraction of its requests. The fraction must be above 0 and at most
     /// 1. By default, the circuit opens when half of the requests get no response.
     /// </summary>
     public double FailureRatio { get; set; } = 0.5;
 
     /// <summary>
-    /// The minimum number of requests within <see cref="Window"/> before the circuit can open, 2 or more. The default minimum is 4
+    /// The circuit can open only after this many requests within <see cref="Window"/>. The value must be 2 or more. The default minimum is 4
     /// requests, so the circuit breaker detects a failed silo within a few attempts.
     /// </summary>
     public int MinRequests { get; set; } = 4;
@@ -24,8 +24,8 @@ public sealed class BreakerOptions
     public TimeSpan Window { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the circuit stays open before one request probes the endpoint, 0.5 s to an hour. The default pause is 2 s, which is less
-    /// than the time that a silo takes to start.
+    /// How long the circuit stays open, from 0.5 s to an hour. After this pause, the client sends one request to test the endpoint. The
+    /// default pause is 2 s, which is less than the time that a silo takes to start.
     /// </summary>
     public TimeSpan Pause { get; set; } = TimeSpan.FromSeconds(2);
 

@@ -9,15 +9,15 @@ namespace OrleansMl.Client.Serving.Resilience;
 public sealed class HedgingOptions
 {
     /// <summary>
-    /// The delay before a request is also sent to another endpoint. By default, the hedging delay is the latency of recent calls at the
-    /// percentile set in <see cref="Percentile"/>. With the default delay, no request is hedged until the latency of 20 calls has been
+    /// The delay before a request is also sent to another endpoint. By default, the client measures recent calls and uses a latency
+    /// percentile, such as p95, as the delay (see <see cref="Percentile"/>). In that case, hedging starts only after 20 calls have been
     /// measured.
     /// </summary>
     public TimeSpan? Delay { get; set; }
 
     /// <summary>
-    /// The latency percentile after which a second request is sent, 0.5 to 0.999. The default percentile is 0.95, so at most one call in
-    /// twenty is hedged.
+    /// A second request is sent when a call takes longer than this percentile of recent calls. The allowed range is 0.5 to 0.999. The
+    /// default percentile is 0.95, so at most one call in twenty is hedged.
     /// </summary>
     public double Percentile { get; set; } = 0.95;
 

@@ -113,7 +113,7 @@ internal static class BinaryResponse
             return InferenceResponseJson.ReadTensor(name, datatype, [.. shape], json[elements]);
         if (size < 0 || size > tensors.Length || shape is null)
             throw new FormatException(
-                $"the output '{name}' lacks its shape or some of its data. Its declared size is {size} bytes, and the response has {tensors.Length} bytes left."
+                $"the output '{name}' is incomplete: its shape or some of its data is missing. The response declares {size} bytes for this output and has {tensors.Length} bytes left to read."
             );
         var data = tensors[..(int)size];
         tensors = tensors[(int)size..];

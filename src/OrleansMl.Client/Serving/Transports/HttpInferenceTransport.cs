@@ -246,7 +246,7 @@ internal sealed class HttpInferenceTransport : IInferenceTransport
         new(
             HttpStatusCode.OK,
             OrleansMlErrorCodes.UnexpectedAnswer,
-            $"the response is larger than {nameof(OrleansMlClientOptions.MaxResponseBytes)}, {_options.MaxResponseBytes} bytes."
+            $"the response is larger than {nameof(OrleansMlClientOptions.MaxResponseBytes)} allows ({_options.MaxResponseBytes} bytes)."
         );
 
     private static async Task<ModelDescription> ReadDescriptionAsync(

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>
-/// Extension methods that call a model with .NET objects, or with values that are converted according to the model's signature. The methods
+/// Extension methods that call a model with .NET objects or plain values, and build the input tensors from the model's signature. The methods
 /// work over HTTP, gRPC and grains.
 /// </summary>
 public static class InferenceClientExtensions
@@ -19,7 +19,7 @@ public static class InferenceClientExtensions
     /// </param>
     /// <typeparam name="TIn">The type of an input row: each property is an input.</typeparam>
     /// <typeparam name="TOut">The type of an output row: each property is an output.</typeparam>
-    [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
+    [RequiresDynamicCode("Generates code at run time to access the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public static TypedModel<TIn, TOut> Model<TIn, TOut>(
         this IInferenceClient client,
@@ -28,7 +28,7 @@ public static class InferenceClientExtensions
     ) => new(client, name, new InferenceCallOptions { Reference = reference });
 
     /// <summary>
-    /// Runs a model on values that are converted to the tensor types of the model's signature, as in <c>client.InferAsync("iris", r =>
+    /// Converts plain values to the tensors that a model expects, and runs the model. Example: <c>client.InferAsync("iris", r =>
     /// r.Set("x", 5.1, 3.5, 1.4, 0.2))</c>. This overload fetches the model's signature on every call. To avoid the extra request, use the
     /// overload that takes a known signature.
     /// </summary>
@@ -51,7 +51,9 @@ public static class InferenceClientExtensions
         );
     }
 
-    /// <summary>Runs a model on values converted according to a known signature.</summary>
+    /// <summary>
+    /// Converts plain values to tensors and runs the model. You pass in the model's signature, so the client does not have to fetch it.
+    /// </summary>
     /// <exception cref="InvalidInputException">A value or an input's name does not match the model's signature.</exception>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond in time.</exception>
     public static Task<InferenceResponse> InferAsync(

@@ -58,7 +58,7 @@ internal sealed class InputMapping<TRow>
             var most = input.Shape.Count == 0 ? 1 : input.Shape[0];
             if (most >= 0 && rows.Count != most)
                 throw new InvalidInputException(
-                    $"'{_model.Model}@{_model.Version}' requires exactly {most} {(most == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. This row count comes from the shape of the model's input {ModelText.Of(input)}."
+                    $"'{_model.Model}@{_model.Version}' requires exactly {most} {(most == 1 ? "row" : "rows")} per request, but the request has {rows.Count}. The required row count is fixed by the shape of the model's input {ModelText.Of(input)}."
                 );
         }
         return [.. _columns.Select(column => column.Make(rows))];

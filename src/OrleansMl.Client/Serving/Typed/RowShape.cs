@@ -30,7 +30,7 @@ internal static class RowShape
             || row.Zip(wanted).Any(d => d.Second >= 0 && d.First != d.Second)
         )
             throw new InvalidInputException(
-                $"{place} has {count} elements{((own ?? given) is { } shape ? $" (shape [{string.Join(',', shape)}])" : "")} and does not fit the input {tensor.Name} {tensor.Datatype}[{string.Join(',', tensor.Shape)}]. The property's value must have the input's shape without the leading batch dimension{(row is null ? ". The value's shape cannot be inferred, so specify [Tensor(Shape = …)] or use a multidimensional array" : "")}."
+                $"{place} has {count} elements{((own ?? given) is { } shape ? $" (shape [{string.Join(',', shape)}])" : "")} and does not fit the input {tensor.Name} {tensor.Datatype}[{string.Join(',', tensor.Shape)}]. The property holds one row, so its shape must match the dimensions that follow the batch dimension{(row is null ? ". The value's shape cannot be inferred, so specify [Tensor(Shape = …)] or use a multidimensional array" : "")}."
             );
         return row;
     }

@@ -16,8 +16,8 @@ public sealed class SignedRequest
     /// <summary>Sets an input's numbers or booleans, in row-major order.</summary>
     /// <param name="input">The input's name.</param>
     /// <param name="values">
-    /// The elements of all rows. The values are converted to the input's datatype if the conversion is lossless, except that floating-point
-    /// numbers may be rounded.
+    /// The elements of all rows. The values are converted to the input's datatype. Floating-point numbers may be rounded, but all other
+    /// conversions must be lossless.
     /// </param>
     /// <exception cref="InvalidInputException">
     /// The model has no input with this name, a value does not fit the input's datatype, or the values do not form complete rows.

@@ -7,7 +7,10 @@ namespace OrleansMl.Client.Serving.Typed;
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class TensorAttribute : Attribute
 {
-    /// <summary>Creates an attribute that keeps the property's name as the tensor's name, for example to set only <see cref="Shape"/>.</summary>
+    /// <summary>
+    /// Maps the property to the tensor of the same name. Use this constructor if you only need to set an option such as
+    /// <see cref="Shape"/>.
+    /// </summary>
     public TensorAttribute() { }
 
     /// <summary>Names the tensor.</summary>
@@ -19,7 +22,7 @@ public sealed class TensorAttribute : Attribute
 
     /// <summary>
     /// The shape of one row. Set the shape if the property is a flat array and the model's input has more than one dynamic dimension. By
-    /// default, the shape comes from the model's signature, and one dynamic dimension is inferred from the number of elements.
+    /// default, the shape comes from the model's signature. If only one dimension is dynamic, its size is inferred from the number of elements.
     /// </summary>
     public long[]? Shape { get; init; }
 

@@ -27,8 +27,8 @@ internal static class TensorTypes
         Datatypes.FirstOrDefault(entry => entry.Value == datatype).Key;
 
     /// <summary>Returns a property's datatype and converter, or null if the property's type cannot be mapped to a tensor.</summary>
-    [RequiresDynamicCode("Makes generic types of properties' types.")]
-    [RequiresUnreferencedCode("Makes generic types of properties' types.")]
+    [RequiresDynamicCode("Constructs generic types at run time.")]
+    [RequiresUnreferencedCode("Constructs generic types at run time.")]
     public static (string Datatype, object Value)? Of(Type type)
     {
         if (type == typeof(string))

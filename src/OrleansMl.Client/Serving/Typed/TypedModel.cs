@@ -5,12 +5,13 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Client.Serving.Typed;
 
 /// <summary>
-/// A typed client for a model. Properties of <typeparamref name="TIn"/> map to inputs, and those of <typeparamref name="TOut"/> to outputs,
-/// by name. Each input object is one row. A list of objects is sent as one request, with the rows along the tensors' first dimension. The
-/// client is thread-safe. Reuse one instance to avoid fetching the model's signature again.
+/// A typed client for a model. The properties of <typeparamref name="TIn"/> are matched by name to the model's inputs. The properties of
+/// <typeparamref name="TOut"/> are matched to its outputs in the same way. Each input object is one row. A list of objects is sent as one
+/// request, with the rows along the tensors' first dimension. The client is thread-safe. Reuse one instance to avoid fetching the model's
+/// signature again.
 /// </summary>
 /// <typeparam name="TIn">The type of an input row.</typeparam>
-/// <typeparam name="TOut">The type of an output row. Model outputs that have no matching property are not requested.</typeparam>
+/// <typeparam name="TOut">The type of an output row. The client requests only the outputs that have a property in this type.</typeparam>
 public sealed class TypedModel<TIn, TOut>
 {
     private readonly IInferenceClient _client;
@@ -21,7 +22,7 @@ public sealed class TypedModel<TIn, TOut>
     /// <param name="client">The client that calls the model.</param>
     /// <param name="name">The model's name.</param>
     /// <param name="options">The options for each call, or null to use the defaults.</param>
-    [RequiresDynamicCode("Compiles access to the properties of TIn and TOut.")]
+    [RequiresDynamicCode("Generates code at run time to access the properties of TIn and TOut.")]
     [RequiresUnreferencedCode("Reads the properties of TIn and TOut by reflection.")]
     public TypedModel(IInferenceClient client, string name, InferenceCallOptions? options = null)
     {
@@ -115,7 +116,7 @@ public sealed class TypedModel<TIn, TOut>
     [UnconditionalSuppressMessage(
         "AOT",
         "IL3050",
-        Justification = "The constructor says that dynamic code is required."
+        Justification = "The constructor already warns callers that this class needs dynamic code."
     )]
     private static IReadOnlyList<TOut> Read(
         Mapping mapping,
@@ -126,12 +127,12 @@ public sealed class TypedModel<TIn, TOut>
     [UnconditionalSuppressMessage(
         "AOT",
         "IL3050",
-        Justification = "The constructor says that dynamic code is required."
+        Justification = "The constructor already warns callers that this class needs dynamic code."
     )]
     [UnconditionalSuppressMessage(
         "Trimming",
         "IL2026",
-        Justification = "The constructor says that the types' properties are read by reflection."
+        Justification = "The constructor already warns callers that this class uses reflection."
     )]
     private async Task<Mapping> LoadAsync(CancellationToken cancellationToken)
     {

@@ -76,7 +76,7 @@ internal sealed record TypedProperty(
         return tensor.Datatype == Datatype
             ? tensor
             : throw new InvalidInputException(
-                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. The .NET type for that tensor's elements is {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "not defined"}."
+                $"The property {Place} has the type {Property.PropertyType.Name} ({Datatype}), which does not match the {kind} {ModelText.Of(tensor)} of the model {name}. The .NET type that matches the model's tensor is {TensorTypes.ElementOf(tensor.Datatype)?.Name ?? "not defined"}."
             );
     }
 

@@ -10,8 +10,8 @@ public sealed record PersonalColumn
     public required string Column { get; init; }
 
     /// <summary>
-    /// The kinds of personal data that the column's values resemble. The list is empty if the column was not detected but selected by the
-    /// caller or by an earlier import.
+    /// The kinds of personal data that the column's values resemble. The list is empty if nothing was detected. In that case, the column
+    /// was marked as personal data by the caller or in an earlier import.
     /// </summary>
     [Id(1)]
     public IReadOnlyList<PersonalDataKind> Kinds { get; init; } = [];
@@ -20,7 +20,9 @@ public sealed record PersonalColumn
     [Id(2)]
     public bool InText { get; init; }
 
-    /// <summary>The action that the import applied to the column, or null if the column was only flagged and is stored unchanged.</summary>
+    /// <summary>
+    /// The action that the import applied to the column. Null means that the import only flagged the column and stored it unchanged.
+    /// </summary>
     [Id(3)]
     public PersonalDataAction? Action { get; init; }
 

@@ -19,8 +19,8 @@ public sealed record ScreeningResult
     public required int Mislabeled { get; init; }
 
     /// <summary>
-    /// The score at or above which rows were flagged as mislabeled. The threshold is <c>min_score</c> if that option was set, and otherwise
-    /// the lowest score of any flagged row. The threshold is null if <c>min_score</c> was not set and no row was flagged as mislabeled.
+    /// The score at or above which rows were flagged as mislabeled. If you set <c>min_score</c>, the threshold is that value. Otherwise, it
+    /// is the lowest score among the flagged rows (null if there are none).
     /// </summary>
     public double? Threshold { get; init; }
 
@@ -42,12 +42,11 @@ public sealed record ScreeningResult
     /// <summary>The 100 rows that are most likely to be mislabeled or poisoned.</summary>
     public required IReadOnlyList<SuspectRow> Top { get; init; }
 
-    /// <summary>Notes that say what screening did not check and how reliable the flagged rows are. Each note is one sentence.</summary>
+    /// <summary>Caveats about the result: what was not checked, and how far the findings can be trusted. Each note is one sentence.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
     /// <summary>
-    /// The cleaned dataset version, which omits the flagged rows. A cleaned version is saved only if <c>save_as</c> was given, and is
-    /// otherwise null.
+    /// The cleaned dataset version, which omits the flagged rows. The value is null unless you set <c>save_as</c>.
     /// </summary>
     public DatasetVersionId? Saved { get; init; }
 }

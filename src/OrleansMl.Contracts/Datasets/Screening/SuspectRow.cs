@@ -12,7 +12,7 @@ public sealed record SuspectRow
     /// <summary>The label in the dataset.</summary>
     public required string GivenLabel { get; init; }
 
-    /// <summary>The most probable label for the row. If the row's existing label looks correct, the suggested label is the existing label.</summary>
+    /// <summary>The most probable label for the row. If the existing label looks correct, it is repeated here.</summary>
     public required string SuggestedLabel { get; init; }
 
     /// <summary>The estimated probability, from 0 to 1, that the row's label is wrong. A row with a backdoor trigger always scores 1.</summary>

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Datasets.Screening;
 
-/// <summary>A suspected backdoor trigger: a pixel pattern shared by images that have the same label but look like other classes.</summary>
+/// <summary>
+/// A pixel pattern that is suspected to be a backdoor trigger. The images with this pattern share one label, although they appear to belong
+/// to other classes.
+/// </summary>
 public sealed record SuspectedBackdoor
 {
     /// <summary>The image column.</summary>
@@ -9,7 +12,7 @@ public sealed record SuspectedBackdoor
     /// <summary>The backdoor's target class: the label of the images that contain the pattern.</summary>
     public required string Label { get; init; }
 
-    /// <summary>Up to 16 pixels of the trigger pattern. A pixel is not listed if most clean images have the same value at that position.</summary>
+    /// <summary>Up to 16 pixels of the trigger pattern. The list leaves out pixels that look the same in most clean images.</summary>
     public required IReadOnlyList<TriggerPixel> Pixels { get; init; }
 
     /// <summary>The number of rows that contain the trigger pattern and have the backdoor's target label.</summary>

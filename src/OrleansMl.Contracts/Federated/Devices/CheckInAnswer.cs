@@ -21,7 +21,10 @@ public sealed record CheckInAnswer
     /// <summary>The plan that the device executes.</summary>
     public DevicePlan? Plan { get; init; }
 
-    /// <summary>The group of devices that mask their updates together in secure aggregation. The device's keys are bound to its masking group.</summary>
+    /// <summary>
+    /// The group of devices that mask their updates together in secure aggregation. The device's cryptographic keys are valid only within
+    /// this group.
+    /// </summary>
     public string? Group { get; init; }
 
     /// <summary>The weights from which the device starts.</summary>

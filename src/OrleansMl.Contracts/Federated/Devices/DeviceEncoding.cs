@@ -13,7 +13,10 @@ public sealed record DeviceEncoding
     [Id(1)]
     public double Share { get; init; } = 1;
 
-    /// <summary>The seed that determines which values the <see cref="UpdateEncoding.RandomMask"/> encoding sends, from 0 to 2⁵³ − 1.</summary>
+    /// <summary>
+    /// A random seed, from 0 to 2⁵³ − 1. With the <see cref="UpdateEncoding.RandomMask"/> encoding, the seed determines which of the
+    /// update's values are sent.
+    /// </summary>
     [Id(2)]
     public long Seed { get; init; }
 }

@@ -9,7 +9,7 @@ public sealed record DevicePlan
     [Id(0)]
     public required int Revision { get; init; }
 
-    /// <summary>The weights that the device receives and for which it sends an update.</summary>
+    /// <summary>A description of the weights that the device downloads and trains.</summary>
     [Id(1)]
     public required DevicePlanModel Model { get; init; }
 

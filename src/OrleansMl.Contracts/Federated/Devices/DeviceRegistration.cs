@@ -7,8 +7,8 @@ public sealed record DeviceRegistration
     public required string Secret { get; init; }
 
     /// <summary>
-    /// Labels that describe the device, such as <c>platform</c>: <c>android</c>. If the device's enrolment sets a label with the same name,
-    /// the enrolment's value is used.
+    /// Labels that describe the device, such as <c>platform</c>: <c>android</c>. Labels that are assigned during enrolment override the
+    /// device's own labels of the same name.
     /// </summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();

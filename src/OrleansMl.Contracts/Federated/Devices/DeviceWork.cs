@@ -25,7 +25,9 @@ public sealed record DeviceWork
     [Id(4)]
     public double Proximal { get; init; }
 
-    /// <summary>The maximum number of examples that count towards an update's weight in the aggregation.</summary>
+    /// <summary>
+    /// Limits the influence of devices with a lot of data. Each update is weighted by its device's number of examples, up to this limit.
+    /// </summary>
     [Id(5)]
     public required int MaxExamples { get; init; }
 

@@ -16,7 +16,7 @@ public sealed record UpdateAnswer
     [Id(1)]
     public string? Refusal { get; init; }
 
-    /// <summary>A human-readable explanation of why the update was rejected, which states what the server expected and what it received.</summary>
+    /// <summary>A human-readable explanation of why the update was rejected. The text states what the server expected and what it received.</summary>
     [Id(2)]
     public string? Error { get; init; }
 

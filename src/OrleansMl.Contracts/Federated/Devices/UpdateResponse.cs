@@ -11,7 +11,7 @@ public sealed record UpdateResponse
     /// <summary>The rejection reason, one of <see cref="UpdateRefusals"/>; null if the update was accepted.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>A human-readable explanation of why the update was rejected, which states what the server expected and what it received.</summary>
+    /// <summary>A human-readable explanation of why the update was rejected. The text states what the server expected and what it received.</summary>
     public string? Error { get; init; }
 
     /// <summary>
