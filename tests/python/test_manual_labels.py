@@ -19,7 +19,7 @@ def test_a_data_frame_is_labeled_reviewed_and_exported(silo_environment, oml, tm
     }
 
     partly_sorted = rows[:2].set_axis(rows.index[1::-1]).assign(label="low")
-    with pytest.raises(orleansml.InvalidInputError, match="Were only some columns sorted"):
+    with pytest.raises(orleansml.InvalidInputError, match="if you sort only some columns"):
         client.import_labels("py-manual", partly_sorted)
 
     wrong = pd.DataFrame({"x": [0.25], "word": ["=b"], "label": ["high"]})

@@ -118,7 +118,7 @@ def test_another_project_trains_within_the_budget_and_no_further(silo, clinic):
     guest = orleansml.Client(silo.url, clinic["guest"])
     with pytest.raises(orleansml.ConflictError, match="has epsilon 1 and"):
         guest.train(CONFIG | {"privacy": {"epsilon": 1.5}})
-    with pytest.raises(orleansml.InvalidInputError, match="only be trained on with differential privacy"):
+    with pytest.raises(orleansml.InvalidInputError, match="training on it requires differential privacy"):
         guest.train(CONFIG)
     with pytest.raises(orleansml.PermissionDeniedError):
         guest.set_dataset_privacy(DATASET, 100)

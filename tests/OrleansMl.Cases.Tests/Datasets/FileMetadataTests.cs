@@ -54,7 +54,7 @@ public sealed class FileMetadataTests(CasesSilo silo)
 
         var appended = (await LoadAsync("append", "meta-raw", "dur-ns.parquet")).Done();
 
-        Assert.Contains("its values were kept in nanoseconds", appended.Out);
+        Assert.Contains("Its values were kept in nanoseconds", appended.Out);
         Assert.Equal(
             2,
             (await ValuesAsync("meta-raw", "took")).Count(value => value == "3600000000000")

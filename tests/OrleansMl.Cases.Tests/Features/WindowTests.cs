@@ -194,7 +194,7 @@ public sealed class WindowTests(CasesSilo silo) : FeatureCases(silo)
         var run = (await Silo.Oml("work", "submit", "training-set", set, "--follow")).Done();
 
         Assert.Contains(
-            "the key 'id' holds integers in these rows but strings in the view, and 50 % of the rows",
+            "the key 'id' holds integers in these rows but strings in the view. For 50 % of the rows",
             run.Out + run.Error
         );
     }

@@ -87,7 +87,10 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
 
         await AppendAsync("lf-rows", "zoe,a prize for you,1,");
         analysis = await AnalyzeAsync("lf");
-        Assert.Contains("Votes on earlier rows were cached; 1 of 7 rows were new.", analysis.Notes);
+        Assert.Contains(
+            "Only 1 of 7 rows were new. For the other rows, the labeling functions' cached votes were reused.",
+            analysis.Notes
+        );
         Assert.Equal(2, analysis.Functions[0].Votes);
     }
 
@@ -219,7 +222,7 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
             ("functions: [{ name: f, keywords: [a], vote: span }]", "did you mean 'spam'?"),
             (
                 "functions: [{ name: f, keywords: [a], threshold: 0.5, vote: spam }]",
-                "applies only to model"
+                "applies only to functions of type model"
             ),
             ("label: gold", "set 'known_labels: gold'"),
             ("output: bad-rows", "would replace their source"),

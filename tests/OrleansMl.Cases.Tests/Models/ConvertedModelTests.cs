@@ -55,7 +55,7 @@ public sealed class ConvertedModelTests(CasesSilo silo)
 
         Assert.Contains("95,2,1,", ordered.Out, StringComparison.Ordinal);
         Assert.Contains(
-            "'km', 'kg'. If it was trained on another order",
+            "'km', 'kg'. If the model was trained with a different column order",
             ordered.Error,
             StringComparison.Ordinal
         );

@@ -180,7 +180,7 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             search.Out
         );
         Assert.Matches(
-            @"scored on \d+ of \d+ cross-validation folds \([\d,]+ rows\)\. These rows also selected",
+            @"scored on \d+ of \d+ cross-validation folds \([\d,]+ rows\)\. These rows were also used to select",
             search.Out
         );
         Assert.Contains("did you mean 'recall'", misspelled.Error);

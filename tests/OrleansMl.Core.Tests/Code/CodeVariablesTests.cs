@@ -45,7 +45,7 @@ public sealed class CodeVariablesTests
         string slot
     ) =>
         Assert.Contains(
-            $"hides the GPU of slot {slot}",
+            $"Slot {slot} needs a GPU that is not listed",
             Assert
                 .Throws<UnavailableException>(() =>
                     CodeVariables.GetGpus(Launch, silo, visibleDevices)

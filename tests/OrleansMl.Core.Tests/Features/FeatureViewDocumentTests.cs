@@ -29,7 +29,7 @@ public sealed class FeatureViewDocumentTests
     [InlineData($"{Table}, ttl: 1d, valid: 2d", "'valid' is an alternative spelling of 'ttl'")]
     [InlineData($"{Table}, event_id: [e], corrections: false", "has 'corrections: false'")]
     [InlineData("dataset: d, keys: [k], features: [{ name: x, over: 1d }]", "needs an event time")]
-    [InlineData("view: v, gap: 1d", "Remove it")]
+    [InlineData("view: v, gap: 1d", "Remove the key")]
     public void Contradictory_keys_are_rejected(string keys, string expected)
     {
         Assert.False(FeatureViewDocument.TryParse($"{{ {keys} }}", out _, out var errors));

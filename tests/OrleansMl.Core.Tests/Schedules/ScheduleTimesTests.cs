@@ -96,7 +96,7 @@ public sealed class ScheduleTimesTests
             Problems(spec).Select(problem => problem.Split(':')[0])
         );
         Assert.Contains(
-            "less than the shortest interval between firings (600)",
+            "less than the shortest interval between scheduled runs (600)",
             string.Join(
                 ' ',
                 Problems(Spec("*/10 * * * *") with { Jitter = TimeSpan.FromMinutes(10) })

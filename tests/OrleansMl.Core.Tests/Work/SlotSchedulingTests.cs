@@ -186,7 +186,7 @@ public sealed class SlotSchedulingTests
     [InlineData("x", "cuda", 1, null, "Every suitable slot is unavailable: s/cuda:0 (no driver).")]
     [InlineData("x", "auto", 1, "north", "No silo with a compute slot has the labels zone=north.")]
     [InlineData("x", "cpu", 2, null, "The task needs 2 slots on one silo")]
-    [InlineData("a.x", "auto", 1, null, "quota of project 'a', which uses 1 of 1 cpu slots.")]
+    [InlineData("a.x", "auto", 1, null, "quota of project 'a'. The project already uses 1 of 1 cpu slots.")]
     [InlineData("a.x", "cuda", 1, null, "Project 'a' has a quota of 0 cuda slots")]
     public void A_task_that_no_slot_can_take_has_a_reason(
         string id,

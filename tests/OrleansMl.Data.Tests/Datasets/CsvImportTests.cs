@@ -147,7 +147,7 @@ public sealed class CsvImportTests : IDisposable
     [InlineData("a,b\n1,\"x\"y\n2,y\n")]
     public async Task A_quote_that_is_not_closed_is_refused(string text) =>
         Assert.StartsWith(
-            "t.csv, line 2: expected a delimiter or the end of the line after a closing quote",
+            "t.csv, line 2: a quoted field does not end correctly: expected a delimiter or the end of the line after a closing quote",
             await _import.RefusalAsync(_import.File("t.csv", text))
         );
 

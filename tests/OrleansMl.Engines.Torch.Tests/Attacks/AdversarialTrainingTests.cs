@@ -79,8 +79,8 @@ public sealed class AdversarialTrainingTests : IDisposable
     )]
     [InlineData("age, type: number", ", optimizer: { type: newton }", "", "the newton optimizer")]
     [InlineData("age, type: number", "", "online: { topic: clicks }", "combined with 'online'")]
-    [InlineData("city, type: category", "", "", "no input can change")]
-    [InlineData("visits, type: number", "", "", "no input can change")]
+    [InlineData("city, type: category", "", "", "the attack cannot change any input")]
+    [InlineData("visits, type: number", "", "", "the attack cannot change any input")]
     public void A_combination_that_cannot_work_is_rejected_by_name(
         string input,
         string trainer,

@@ -47,7 +47,7 @@ public sealed class OnlineTrainingTests : IDisposable
         Assert.InRange(test.Baseline["accuracy"], 0.4, 0.6);
         Assert.True(test.BeatsBaseline["old"]);
         Assert.Equal(test.Baseline["accuracy"], resumed.Evaluations[0].Baseline["accuracy"]);
-        const string Absent = "Of 3,000 events: 'city' in 2, 'age' in 1.";
+        const string Absent = "Number of affected events, out of 3,000: 'city' in 2, 'age' in 1.";
         Assert.Contains(whole.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
         Assert.Contains(resumed.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
         Assert.Equal(test.Metrics["accuracy"], resumed.Evaluations[0].Metrics["accuracy"]);

@@ -125,7 +125,7 @@ public sealed class PrivateTrainingTests : IDisposable
     }
 
     [Theory]
-    [InlineData("privacy: { epsilon: 4 }", "", "only be trained on with differential privacy")]
+    [InlineData("privacy: { epsilon: 4 }", "", "training on it requires differential privacy")]
     [InlineData(
         "model: m",
         "model: m\ncombiner: { hidden: [4], normalization: batch }",
@@ -143,7 +143,7 @@ public sealed class PrivateTrainingTests : IDisposable
         "class weights"
     )]
     [InlineData("label, type: category", "label, type: category, threshold: f1", "cannot be tuned")]
-    [InlineData("note, type: text", "note, type: category", "public declaration")]
+    [InlineData("note, type: text", "note, type: category", "Declare them under privacy.columns")]
     [InlineData("epsilon: 4", "epsilon: 4, columns: { z: { min: 0, max: 1 } }", "no column 'z'")]
     public void A_setting_that_would_reveal_rows_is_rejected(
         string old,

@@ -115,7 +115,7 @@ public sealed class SecureJobTests
             )
         );
         Assert.Contains("4 devices remain after the step Update, but at least 5", first.Error);
-        Assert.Contains("Nothing was revealed", first.Error);
+        Assert.Contains("No updates were revealed", first.Error);
         Assert.NotEmpty(refused.Message);
         // No share of a secret was ever told.
         Assert.DoesNotContain(

@@ -29,10 +29,10 @@ public sealed class ClusterRulesTests
         "",
         "personal parameters cannot be combined"
     )]
-    [InlineData("clusters: 2", "strategy: {type: scaffold}", "scaffold does not use")]
-    [InlineData("clusters: 2", "strategy: {type: fednova}", "fednova does not use")]
-    [InlineData("clusters: 2", "strategy: {type: qfedavg}", "qfedavg does not use")]
-    [InlineData("clusters: 2", "strategy: {type: fedbuff}", "fedbuff does not use")]
+    [InlineData("clusters: 2", "strategy: {type: scaffold}", "scaffold combines updates differently")]
+    [InlineData("clusters: 2", "strategy: {type: fednova}", "fednova combines updates differently")]
+    [InlineData("clusters: 2", "strategy: {type: qfedavg}", "qfedavg combines updates differently")]
+    [InlineData("clusters: 2", "strategy: {type: fedbuff}", "fedbuff combines updates differently")]
     [InlineData("clusters: 2", "aggregation: {rule: median}", "would outvote")]
     [InlineData(
         "clusters: 2",

@@ -129,7 +129,7 @@ public sealed class FederatedDocumentTests
     [InlineData("secure: {enabled: true}\nupdate: {encoding: int8}", "float32 or random_mask")]
     [InlineData("secure: {enabled: true}\nstrategy: {type: qfedavg}", "sees only masked updates")]
     [InlineData("secure: {enabled: true}\nscreening: {max_norm: 1}", "screening.max_norm")]
-    [InlineData("secure: {enabled: true}\ndurability: memory", "expected group or each")]
+    [InlineData("secure: {enabled: true}\ndurability: memory", "expected 'group' or 'each'")]
     [InlineData(
         "secure: {enabled: true}\ncohort: {size: 2}",
         "secure aggregation requires at least"
@@ -151,7 +151,7 @@ public sealed class FederatedDocumentTests
     [InlineData("privacy: {type: central, epsilon: 1}\nstrategy: {type: fedbuff}", "strategy.type")]
     [InlineData(
         "privacy: {type: local, epsilon: 1, device_epsilon: 2}",
-        "cohort.selection to be sample or poisson"
+        "cohort.selection to be 'sample' or 'poisson'"
     )]
     [InlineData(
         "privacy: {type: central, epsilon: 8, noise: 1, delta: 0.000000000001, accountant: pld}",

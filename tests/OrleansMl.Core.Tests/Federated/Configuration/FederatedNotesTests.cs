@@ -7,7 +7,7 @@ public sealed class FederatedNotesTests
     private const string Private = "privacy: {type: central, epsilon: 8}\n";
 
     [Theory]
-    [InlineData("strategy: {type: fednova}\naggregation: {rule: median}", "have no effect")]
+    [InlineData("strategy: {type: fednova}\naggregation: {rule: median}", "ignores the weights")]
     [InlineData("aggregation: {rule: trimmed_mean}", "trims nothing")]
     [InlineData("strategy: {type: qfedavg, q: 5}", "Training may stall")]
     [InlineData(Private + "evaluation: {devices_every: 1}", "produces no metrics")]

@@ -157,7 +157,7 @@ public sealed class RobustnessSectionTests
         );
 
         Assert.Contains(
-            "Skipped missing values: the model rejects such rows. 'town' is missing.",
+            "Skipped missing values: the model rejects rows with this corruption. 'town' is missing.",
             section.Notes
         );
         Assert.InRange(Metric(section, "noise_accuracy"), 0.8, 0.99);

@@ -51,7 +51,7 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) > 1}], outputs: {p: a.p}}",
-        "exists only for the rows that ran its step"
+        "so rows that skip the step have no value"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: inputs.x > 1}], outputs: {p: a.p}}",

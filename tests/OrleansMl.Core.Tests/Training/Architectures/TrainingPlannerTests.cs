@@ -325,7 +325,7 @@ public sealed class TrainingPlannerTests
     }
 
     [Theory]
-    [InlineData("channels: [16, 32]", "channels: [8, 8, 8, 8, 8, 8]", "can't be pooled by 2")]
+    [InlineData("channels: [16, 32]", "channels: [8, 8, 8, 8, 8, 8]", "pooling window of size 2")]
     [InlineData(
         "channels: [16, 32], hidden: [128]",
         "channels: [4096], pooling: none, hidden: [65536]",

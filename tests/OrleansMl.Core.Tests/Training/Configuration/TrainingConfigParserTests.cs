@@ -251,7 +251,7 @@ public sealed class TrainingConfigParserTests
         Assert.Equal(
             "the training configuration has 2 errors:\n"
                 + "  line 1, column 1: unknown key 'modle'; did you mean 'model'?\n"
-                + "  line 1, column 1: the key 'model' is missing: Model that the version is registered under. Expected 1 to 100 lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit.",
+                + "  line 1, column 1: the key 'model' is missing: The name under which the trained model is registered. Expected 1 to 100 lower-case letters, digits, '.', '_' and '-', beginning with a letter or digit.",
             error.Message
         );
     }
@@ -263,7 +263,7 @@ public sealed class TrainingConfigParserTests
     )]
     [InlineData(
         "trainer: { optimizer: { type: sgd, nesterov: true } }",
-        "needs a momentum above 0"
+        "requires 'momentum' to be above 0"
     )]
     [InlineData(
         "trainer: { optimizer: { learning_rate: 11 } }",
@@ -292,7 +292,7 @@ public sealed class TrainingConfigParserTests
     [InlineData("trainer: { augmentation: { erase: 0.1 } }", "no input feature has type image")]
     [InlineData(
         "trainer: { max_steps: 10, schedule: { warmup_steps: 10 } }",
-        "expected fewer than max_steps (10)"
+        "expected fewer warm-up steps than max_steps (10)"
     )]
     [InlineData("compute: { accelerator: tpu }", "expected one of auto, cpu, cuda, got 'tpu'")]
     [InlineData("compute: { labels: { zone: 1 } }", "put it in quotes")]

@@ -20,7 +20,7 @@ public sealed class StartRulesTests
     [Theory]
     [InlineData("rows: new", "'rows: new' requires an earlier model version")]
     [InlineData("distillation: 1", "distillation requires a teacher model")]
-    [InlineData("start_from: fashion@1\nreplay: 5", "this setting prevents forgetting")]
+    [InlineData("start_from: fashion@1\nreplay: 5", "this setting keeps a model from forgetting")]
     [InlineData(
         "start_from: fashion@1\nrows: new",
         "has no new rows since fashion@1 was trained on"

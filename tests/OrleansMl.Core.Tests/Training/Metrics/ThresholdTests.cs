@@ -50,7 +50,7 @@ public sealed class ThresholdTests
     [InlineData("{ name: risk, type: category, threshold: 1.5 }", "expected a probability above 0")]
     [InlineData(
         "{ name: risk, type: category, threshold: { recall: 0.9, precision: 0.9 } }",
-        "exactly one of"
+        "exactly one way"
     )]
     [InlineData("{ name: risk, type: category, positive_class: bad }", "did you mean 'Bad'")]
     [InlineData("{ name: size, type: category, threshold: 0.2 }", "'size' has 3")]

@@ -123,12 +123,12 @@ public sealed class SafetensorsFileTests : IDisposable
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""",
-        "it must start at byte 0"
+        "It must start at byte 0"
     )]
     [InlineData("""{"a":{"dtype":"F32","shape":[2],"data_offsets":[8,0]}}""", "spans bytes 8 to 0")]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]}}""",
-        "end by byte 8, where the data ends"
+        "past the end of the data at byte 8"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""",
