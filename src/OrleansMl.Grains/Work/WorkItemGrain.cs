@@ -408,13 +408,17 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
         RequireCaller();
     }
 
-    /// <summary>Safe to repeat. If a removal is lost, the pool cannot notice it for a task that no slot matches.</summary>
-    private Task DequeueIfCancelledAsync() =>
-        State.Course
-            is { Phase: WorkPhase.Cancelled }
-                or { Phase: WorkPhase.Running, CancelRequested: true }
-            ? _services.TryAsync(Pool.RemoveAsync(Key, CancellationToken.None), Key)
-            : Task.CompletedTask;
+    /// <summary>Removes a cancelled task from the pool. Safe to repeat.</summary>
+    private async Task DequeueIfCancelledAsync()
+    {
+        // A failure must reach the caller, who retries: a queued task that no slot matches would otherwise keep its place and its quota.
+        if (State.Course.Phase is WorkPhase.Cancelled)
+            await Pool.RemoveAsync(Key, CancellationToken.None);
+
+        // Best effort is enough here, because a running attempt also stops at its next report.
+        if (State.Course is { Phase: WorkPhase.Running, CancelRequested: true })
+            await _services.TryAsync(Pool.RemoveAsync(Key, CancellationToken.None), Key);
+    }
 
     /// <summary>Frees the attempt's slots. If this fails, the pool catches up from the slot's next report or by reconciliation.</summary>
     private Task EndLeaseAsync(int attempt, string leaseId)

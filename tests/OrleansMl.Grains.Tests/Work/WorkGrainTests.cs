@@ -79,21 +79,18 @@ public sealed class WorkGrainTests
     }
 
     [Fact]
-    public async Task Cancelling_again_removes_a_task_whose_removal_from_the_queue_was_lost()
+    public async Task A_cancellation_is_acknowledged_only_after_the_task_has_left_the_queue()
     {
+        // The silo has two slots, so both tasks stay queued and only the cancellation makes the pool write.
         await using var world = await WorkWorld.StartAsync();
-        foreach (var id in (string[])["a", "b"])
-        {
-            await world.SubmitAsync(id, to: 1_000);
-            await world.DriveAsync(id, WorkPhase.Running);
-        }
-        await world.SubmitAsync("cancelled");
-        await world.SubmitAsync("next");
+        await world.SubmitAsync("cancelled", slots: 3);
+        await world.SubmitAsync("next", slots: 3);
+        Assert.Equal([2], await PositionsAsync(world, "next"));
+        Task<WorkSnapshot> CancelAsync() => world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
 
         world.Cluster.Faults.Arm(1, after: false, "training-pool");
-        await world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
-        Assert.True(world.Cluster.Faults.Struck);
-        await world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
+        await Assert.ThrowsAsync<UnavailableException>(CancelAsync);
+        await GrainCluster.RetryAsync(CancelAsync);
 
         Assert.Equal([1], await PositionsAsync(world, "next"));
     }
