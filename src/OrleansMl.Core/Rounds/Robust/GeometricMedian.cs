@@ -13,9 +13,6 @@ public sealed class GeometricMedian : IRobustRule
     /// <summary>In a job's <c>aggregation.rule</c>.</summary>
     public const string Name = "geometric_median";
 
-    /// <summary>Steps shrink by a steady factor: some 50 are usual, more where the point comes to lie on an update.</summary>
-    private const int MostSteps = 1_000;
-
     /// <summary>A distance below this share of the honest updates' own counts as this: an update that the point lies on would weigh infinitely.</summary>
     private const double Smoothing = 1e-6;
 
@@ -63,7 +60,8 @@ public sealed class GeometricMedian : IRobustRule
         for (var i = 0; i < products.Length; i++)
             products[i] = [.. gram.Order.Select(other => gram[gram.Order[i], other])];
         var weights = ToWeights(distances, scale);
-        for (var step = 0; step < MostSteps; step++)
+        var maxSteps = GetMaxSteps(gram.Count);
+        for (var step = 0; step < maxSteps; step++)
         {
             cancellationToken.ThrowIfCancellationRequested();
             SetDistances(products, weights, distances);
@@ -78,6 +76,12 @@ public sealed class GeometricMedian : IRobustRule
         }
         return weights;
     }
+
+    /// <summary>
+    /// About 50 steps are usual, but a few nearly collinear updates can need tens of thousands. A step costs count² multiplications,
+    /// so small rounds can afford a higher limit.
+    /// </summary>
+    private static int GetMaxSteps(int count) => Math.Clamp(100_000_000 / count / count, 1_000, 100_000);
 
     private static double MiddleDistance(GramMatrix gram, int update)
     {

@@ -39,22 +39,11 @@ public sealed class RobustRuleTests
     [Fact]
     public void The_geometric_median_has_the_smallest_sum_of_distances() =>
         Gen.Select(Gen.Int[3, 12], Gen.Int[2, 9], Gen.Int)
-            .Sample(
-                (count, elements, seed) =>
-                {
-                    var updates = SampleUpdates.Normal(count, elements, seed);
+            .Sample(AssertSmallestSumOfDistances, iter: 30);
 
-                    var ours = CombinedUpdate.Of(new GeometricMedian(), updates);
-
-                    var plain = PlainRules.GeometricMedian(updates);
-                    Assert.InRange(
-                        PlainRules.SumOfDistances(updates, ours),
-                        0,
-                        PlainRules.SumOfDistances(updates, plain) * (1 + 1e-6)
-                    );
-                },
-                iter: 30
-            );
+    [Fact]
+    public void The_geometric_median_converges_when_a_thousand_steps_are_too_few() =>
+        AssertSmallestSumOfDistances(count: 4, elements: 2, seed: 80);
 
     [Fact]
     public void The_geometric_median_is_the_plain_one()
@@ -183,6 +172,16 @@ public sealed class RobustRuleTests
             _ => new GeometricMedian(),
         };
         return (rule, rule.Least(byzantine));
+    }
+
+    private static void AssertSmallestSumOfDistances(int count, int elements, int seed)
+    {
+        var updates = SampleUpdates.Normal(count, elements, seed);
+
+        var ours = CombinedUpdate.Of(new GeometricMedian(), updates);
+
+        var smallest = PlainRules.SumOfDistances(updates, PlainRules.GeometricMedian(updates));
+        Assert.InRange(PlainRules.SumOfDistances(updates, ours), 0, smallest * (1 + 1e-6));
     }
 
     private static void Compare(
