@@ -16,7 +16,7 @@ public sealed class TokenBucketTests
 
     [Fact]
     public void Over_no_window_more_is_given_than_its_rate_and_the_burst() =>
-        Loads.Sample(
+        Loads.Seeded().Sample(
             load =>
             {
                 var bucket = new TokenBucket(load.Rate, load.Burst, load.Burst, 0, Frequency);
@@ -46,7 +46,7 @@ public sealed class TokenBucketTests
 
     [Fact]
     public void Who_waits_as_long_as_told_is_served() =>
-        Loads.Sample(
+        Loads.Seeded().Sample(
             load =>
             {
                 var bucket = new TokenBucket(load.Rate, load.Burst, load.Burst, 0, Frequency);

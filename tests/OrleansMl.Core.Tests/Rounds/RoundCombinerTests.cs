@@ -48,7 +48,7 @@ public sealed class RoundCombinerTests
         ];
         var start = Values(random);
         var expected = Hash([.. rounds.Select(r => (r, new int[r.Length]))], null);
-        Gen.Int.Sample(
+        Gen.Int.Seeded().Sample(
             seed =>
             {
                 var order = new Random(seed);

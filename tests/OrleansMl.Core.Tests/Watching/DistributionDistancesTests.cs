@@ -86,7 +86,7 @@ public sealed class DistributionDistancesTests
     [Fact]
     public void Distances_are_symmetric_and_zero_of_the_same_shares()
     {
-        Pairs.Sample(pair =>
+        Pairs.Seeded().Sample(pair =>
         {
             foreach (var distance in All)
             {
@@ -105,7 +105,7 @@ public sealed class DistributionDistancesTests
     {
         Gen.Select(Pairs, Gen.Long[0, 1_000].Array[12])
             .Where(t => t.Item2.Take(t.Item1.Live.Length).Sum() > 0)
-            .Sample(t =>
+            .Seeded().Sample(t =>
             {
                 var (a, b) = t.Item1;
                 long[] c = [.. t.Item2.Take(a.Length)];

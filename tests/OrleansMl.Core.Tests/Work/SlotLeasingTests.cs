@@ -259,7 +259,7 @@ public sealed class SlotLeasingTests
 
     [Fact]
     public void No_slot_has_two_leases_no_run_two_slots_and_the_first_come_is_first_served() =>
-        Steps.Sample(
+        Steps.Seeded().Sample(
             steps =>
             {
                 var model = new World();

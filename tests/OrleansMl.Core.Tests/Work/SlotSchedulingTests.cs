@@ -13,7 +13,7 @@ public sealed class SlotSchedulingTests
     [Fact]
     public void A_project_with_1000_urgent_tasks_delays_another_projects_task_by_one_task_at_most() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[0, 6], Gen.Bool, Gen.Int[0, 100])
-            .Sample(
+            .Seeded().Sample(
                 (slots, endedBefore, restarts, pick) =>
                 {
                     var pool = new SimulatedPool(
@@ -57,7 +57,7 @@ public sealed class SlotSchedulingTests
                 Gen.Int[0, 2],
                 Gen.Select(Gen.Int[0, 6], Gen.Int[0, 59]).Array[0, 80]
             )
-            .Sample(
+            .Seeded().Sample(
                 (cpu, cuda, steps) =>
                 {
                     var pool = new SimulatedPool(Devices, Project("a", cpu, cuda), Project("b"));

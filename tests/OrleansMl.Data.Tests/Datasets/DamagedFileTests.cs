@@ -17,8 +17,8 @@ public sealed class DamagedFileTests
     public void Damaged_csv_is_imported_or_refused()
     {
         var whole = "a,b,c\n1,2.5,\"x\"\"y\"\n-3,,\"two\nlines\"\n4,1e3,ü\n"u8.ToArray();
-        Damage.Sample(damage => ImportsOrRefuses("csv", Apply(whole, damage)), iter: 200);
-        Gen.Byte.Array[0, 200].Sample(bytes => ImportsOrRefuses("csv", bytes), iter: 200);
+        Damage.Seeded().Sample(damage => ImportsOrRefuses("csv", Apply(whole, damage)), iter: 200);
+        Gen.Byte.Array[0, 200].Seeded().Sample(bytes => ImportsOrRefuses("csv", bytes), iter: 200);
     }
 
     [Fact]
@@ -26,14 +26,14 @@ public sealed class DamagedFileTests
     {
         var text = string.Concat(Enumerable.Range(0, 500).Select(i => $"{i},{i * 37 % 11}\n"));
         var whole = Import.Gzip(System.Text.Encoding.UTF8.GetBytes("a,b\n" + text));
-        Damage.Sample(damage => ImportsOrRefuses("csv", Apply(whole, damage)), iter: 200);
+        Damage.Seeded().Sample(damage => ImportsOrRefuses("csv", Apply(whole, damage)), iter: 200);
     }
 
     [Fact]
     public void Damaged_idx_is_imported_or_refused()
     {
         var labels = Idx.Labels(5);
-        Damage.Sample(
+        Damage.Seeded().Sample(
             damage => ImportsOrRefuses("idx", Apply(Idx.Images(5), damage, 16), labels),
             iter: 200
         );
@@ -67,7 +67,7 @@ public sealed class DamagedFileTests
             writer.Close();
         }
         var whole = File.ReadAllBytes(path);
-        Damage.Sample(damage => ImportsOrRefuses("parquet", Apply(whole, damage)), iter: 200);
+        Damage.Seeded().Sample(damage => ImportsOrRefuses("parquet", Apply(whole, damage)), iter: 200);
     }
 
     private static byte[] Apply(byte[] whole, (int At, byte Value)[] damage, int within = 0)

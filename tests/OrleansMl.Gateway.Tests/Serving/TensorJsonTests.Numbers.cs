@@ -111,7 +111,7 @@ public sealed partial class TensorJsonTests
             )
             select $"{sign}{(whole.Length > 0 ? whole : "0")}{fraction}{exponent}";
 
-        numbers.Sample(text =>
+        numbers.Seeded().Sample(text =>
         {
             var utf8 = Encoding.UTF8.GetBytes(text);
             Assert.Equal(

@@ -133,7 +133,7 @@ public sealed partial class TensorJsonTests
             from nested in Gen.Bool
             from order in Gen.Int[0, 3]
             select (tensor, nested, order)
-        ).Sample(sample =>
+        ).Seeded().Sample(sample =>
         {
             var (tensor, nested, order) = sample;
             using var written = JsonDocument.Parse(WriteJson(tensor));
@@ -165,7 +165,7 @@ public sealed partial class TensorJsonTests
             from before in Gen.Int[0, 9]
             from head in Gen.Int[0, 7]
             select (tensor, before, head)
-        ).Sample(sample =>
+        ).Seeded().Sample(sample =>
         {
             var (tensor, before, head) = sample;
             var shape = $"[{string.Join(",", tensor.Shape)}]";
@@ -309,7 +309,7 @@ public sealed partial class TensorJsonTests
             from b in Gen.Byte
             from cut in Gen.Bool
             select (at, b, cut)
-        ).Sample(
+        ).Seeded().Sample(
             change =>
             {
                 var bytes = change.cut ? valid[..change.at] : (byte[])valid.Clone();
@@ -344,7 +344,7 @@ public sealed partial class TensorJsonTests
             from datatype in datatypes
             from missing in Gen.Bool.Array[1, 20]
             select (datatype, missing)
-        ).Sample(sample =>
+        ).Seeded().Sample(sample =>
         {
             var (datatype, missing) = sample;
             var value = datatype == "BYTES" ? "\"a longer text\"" : "7";

@@ -13,7 +13,7 @@ public sealed class NeighbourGraphTests
 
     [Fact]
     public void Everybody_has_as_many_neighbours_and_is_theirs_too() =>
-        Graphs.Sample(
+        Graphs.Seeded().Sample(
             (count, half, seed) =>
             {
                 var degree = Math.Min(2 * half, count - 1);

@@ -21,7 +21,7 @@ public sealed class FixedPointSumTests
     {
         using var workers = new RoundWorkers(3, "test");
         Gen.Select(Updates, Gen.Int[1, 4], Gen.Int)
-            .Sample(
+            .Seeded().Sample(
                 (updates, leaves, seed) =>
                 {
                     var elements = updates[0].Values.Length;
@@ -52,7 +52,7 @@ public sealed class FixedPointSumTests
 
     [Fact]
     public void Vectors_give_the_bits_of_plain_code() =>
-        Updates.Sample(
+        Updates.Seeded().Sample(
             updates =>
             {
                 using var sum = new FixedPointSum(updates[0].Values.Length);
@@ -105,7 +105,7 @@ public sealed class FixedPointSumTests
     [Fact]
     public void The_scale_keeps_the_largest_sum_in_range() =>
         Gen.Select(Gen.Double[1e-3, 1e6], Gen.Double[1e-3, 1e3], Gen.Int[1, 100_000])
-            .Sample(
+            .Seeded().Sample(
                 (coefficient, value, updates) =>
                 {
                     if (coefficient * value > 1e7)
@@ -140,7 +140,7 @@ public sealed class FixedPointSumTests
     [Fact]
     public void Scalars_sum_to_the_same_number_in_any_order() =>
         Gen.Select(Gen.Double[-1e9, 1e9].Array[1, 50], Gen.Int)
-            .Sample(
+            .Seeded().Sample(
                 (values, seed) =>
                 {
                     var sum = values.Aggregate(Int128.Zero, (s, v) => s + ExactScalar.Of(v));

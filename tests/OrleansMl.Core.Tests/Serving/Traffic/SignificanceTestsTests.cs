@@ -25,7 +25,7 @@ public sealed class SignificanceTestsTests
     [Fact]
     public void Students_tail_has_its_closed_forms_of_one_and_two_degrees_and_the_normal_as_its_limit() =>
         Gen.Double[0.001, 20]
-            .Sample(t =>
+            .Seeded().Sample(t =>
             {
                 Assert.Equal(
                     1 - (2 / Math.PI * Math.Atan(t)),
@@ -47,7 +47,7 @@ public sealed class SignificanceTestsTests
     [Fact]
     public void Quantiles_undo_tails() =>
         Gen.Double[1e-6, 0.99]
-            .Sample(p =>
+            .Seeded().Sample(p =>
             {
                 var z = SpecialFunctions.Quantile(SpecialFunctions.TwoSidedNormal, p);
                 Assert.Equal(p, SpecialFunctions.TwoSidedNormal(z), 1e-9);
@@ -155,7 +155,7 @@ public sealed class SignificanceTestsTests
     [Fact]
     public void The_binomial_tail_is_the_sum_of_its_terms() =>
         Gen.Select(Gen.Int[0, 60], Gen.Int[0, 60], Gen.Double[0, 1])
-            .Sample(
+            .Seeded().Sample(
                 (one, other, probability) =>
                 {
                     var (successes, count) = (Math.Min(one, other), Math.Max(one, other));

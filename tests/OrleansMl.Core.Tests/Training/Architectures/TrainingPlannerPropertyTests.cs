@@ -51,7 +51,7 @@ public sealed class TrainingPlannerPropertyTests
     [Fact]
     public void Layers_fit_each_other_for_any_image_encoder_and_combiner() =>
         Gen.Select(ImageEncoder, Dense, Gen.Int[1, 40], Gen.Int[1, 40], Gen.Bool)
-            .Sample(
+            .Seeded().Sample(
                 (encoder, combiner, height, width, color) =>
                 {
                     var config = TrainingConfigParser.Parse(

@@ -102,7 +102,7 @@ public sealed class TrainingConfigLimitsTests
                     Gen.Int[0, 2]
                 ).Array[1, 6]
             )
-            .Sample(
+            .Seeded().Sample(
                 (original, edits) =>
                 {
                     var text = new StringBuilder(original);

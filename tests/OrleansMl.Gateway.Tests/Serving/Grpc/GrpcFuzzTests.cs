@@ -87,7 +87,7 @@ public sealed class GrpcFuzzTests(GatewayCluster cluster)
             }
         );
 
-        await request.SampleAsync(
+        await request.Seeded().SampleAsync(
             async made =>
             {
                 try
