@@ -28,11 +28,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
                 WriteLabel(head, head.IsOrdered || head.Threshold is not null ? probabilities : x);
                 break;
             case FeatureType.Binary:
-                var probability = graph.Node(
-                    "Sigmoid",
-                    [Column(x)],
-                    output: PlanSignature.ProbabilityOutput(head)
-                );
+                var probability = Sigmoid(Column(x), PlanSignature.ProbabilityOutput(head));
                 graph.Node("Greater", [probability, Threshold(head)], output: head.Name);
                 break;
             case FeatureType.Number:
@@ -53,7 +49,7 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
         head.Type switch
         {
             FeatureType.Category => graph.Node("Softmax", [x], [Integer("axis", -1)]),
-            FeatureType.Binary => graph.Node("Sigmoid", [Column(x)]),
+            FeatureType.Binary => Sigmoid(Column(x)),
             _ => graph.Node(
                 "Add",
                 [
@@ -155,6 +151,17 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
             [isPositive, graph.Integers(positive), graph.Integers(1 - positive)]
         );
         graph.Node("Gather", [Labels(head), index], [Integer("axis", 0)], head.Name);
+    }
+
+    /// <summary>
+    /// Writes 1 / (1 + exp(−x)). ONNX Runtime's Sigmoid has an absolute error of about 1e-7, so it returns 0 for smaller probabilities.
+    /// The resulting ties would change a confident model's ROC AUC and log loss.
+    /// </summary>
+    private string Sigmoid(string x, string? output = null)
+    {
+        var oddsAgainst = graph.Node("Exp", [graph.Node("Neg", [x])]);
+        var denominator = graph.Node("Add", [oddsAgainst, graph.Floats([], 1)]);
+        return graph.Node("Reciprocal", [denominator], output: output);
     }
 
     private string Threshold(HeadPlan head) =>

@@ -32,17 +32,8 @@ public sealed class OnnxParityTests
             var plan = Plans.All[name];
             var parameters = RandomParameters.Of(plan, seed).ToList();
             var data = RandomRows.Of(plan, Rows, seed);
-            var columns = data.ReadShard(
-                    "",
-                    [],
-                    [.. plan.Inputs.Select(i => i.Column), .. plan.Heads.Select(h => h.Column)]
-                )
-                .Single();
-            var raw = new RawInputRecorder(plan, Rows);
-            for (var row = 0; row < Rows; row++)
-                raw.Add(columns.Columns, row);
 
-            var onnx = RunOnnx(plan, parameters, raw.ToTensors());
+            var onnx = RunOnnx(plan, parameters, ReadInputs(plan, data).ToTensors());
             var torch = RunTorch(plan, parameters, data);
 
             foreach (var (head, prediction) in plan.Heads.Zip(torch))
@@ -61,6 +52,23 @@ public sealed class OnnxParityTests
                 );
             }
         }
+    }
+
+    [Theory]
+    [InlineData(-15)]
+    [InlineData(-40)]
+    [InlineData(-1_000)]
+    [InlineData(1_000)]
+    public void A_probability_keeps_its_significant_digits_at_an_extreme_logit(float logit)
+    {
+        var plan = Plans.All["logistic regression"];
+        var onlyBias = ParameterNames.Of(plan).Select(spec => new NamedParameter(spec.Name, spec.Shape, spec.Name.EndsWith("bias", StringComparison.Ordinal) ? new[] { logit } : new float[2])).ToList();
+        var inputs = ReadInputs(plan, RandomRows.Of(plan, Rows, 1));
+
+        var served = RunOnnx(plan, onlyBias, inputs.ToTensors())[ScoreOutput(plan.Heads[0])];
+
+        var expected = 1 / (1 + Math.Exp(-logit));
+        Assert.Equal(expected, served[0], expected * 1e-5);
     }
 
     [Fact]
@@ -86,6 +94,15 @@ public sealed class OnnxParityTests
             );
             return ModelProto.Parser.ParseFrom(file.ToArray()).Graph.Node.Count;
         }
+    }
+
+    private static RawInputRecorder ReadInputs(ModelPlan plan, MemoryDataset data)
+    {
+        var columns = data.ReadShard("", [], [.. plan.Inputs.Select(i => i.Column), .. plan.Heads.Select(h => h.Column)]).Single();
+        var inputs = new RawInputRecorder(plan, Rows);
+        for (var row = 0; row < Rows; row++)
+            inputs.Add(columns.Columns, row);
+        return inputs;
     }
 
     private static string ScoreOutput(HeadPlan head) =>
