@@ -1,13 +1,12 @@
 using OrleansMl.Contracts.Labeling;
-using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Labeling;
 
 /// <summary>Measures coverage, overlaps, conflicts and accuracy of labeling functions.</summary>
 public sealed class VoteStatistics
 {
-    private const double Z = 1.959963984540054;
 
     private readonly Agreement[] _rows;
     private readonly short[] _known;
@@ -88,22 +87,8 @@ public sealed class VoteStatistics
             Correct = correct,
             Incorrect = incorrect,
             Accuracy = labeled == 0 ? null : (double)correct / labeled,
-            AccuracyInterval = labeled == 0 ? null : Wilson(correct, labeled),
+            AccuracyInterval = labeled == 0 ? null : WilsonInterval.Of((double)correct / labeled, labeled),
             Examples = FindExamples(votes, examples),
-        };
-    }
-
-    private static ConfidenceInterval Wilson(int successes, int trials)
-    {
-        var center = (successes + (Z * Z / 2)) / (trials + (Z * Z));
-        var margin =
-            Z
-            * Math.Sqrt(((double)successes * (trials - successes) / trials) + (Z * Z / 4))
-            / (trials + (Z * Z));
-        return new ConfidenceInterval
-        {
-            Low = successes == 0 ? 0 : center - margin,
-            High = successes == trials ? 1 : center + margin,
         };
     }
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Membership;
@@ -51,8 +52,8 @@ public sealed class MembershipAttack
             RateAt(allowed),
             new ConfidenceInterval
             {
-                Low = Wilson(RateAt(allowed - spread), -Z),
-                High = Wilson(RateAt(allowed + spread), Z),
+                Low = WilsonInterval.Of(RateAt(allowed - spread), _members.Length).Low,
+                High = WilsonInterval.Of(RateAt(allowed + spread), _members.Length).High,
             }
         );
     }
@@ -111,13 +112,6 @@ public sealed class MembershipAttack
         return falsePositives >= _others.Length
             ? 1
             : FractionAbove(_members, _others[^(falsePositives + 1)]);
-    }
-
-    private double Wilson(double rate, double z)
-    {
-        var n = (double)_members.Length;
-        var margin = z * Math.Sqrt((rate * (1 - rate) / n) + (z * z / (4 * n * n)));
-        return Math.Clamp((rate + (z * z / (2 * n)) + margin) / (1 + (z * z / n)), 0, 1);
     }
 
     private static double VarianceOfMean(double[] values)

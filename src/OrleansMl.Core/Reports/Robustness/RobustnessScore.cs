@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Reports.Robustness;
 
@@ -35,7 +36,7 @@ internal sealed record RobustnessScore(bool IsAccuracy)
             $"{Title} {condition} ({errors.Length:N0} rows)",
             Of(errors),
             IsAccuracy,
-            IsAccuracy ? Wilson(Of(errors), errors.Length) : Normal(errors)
+            IsAccuracy ? WilsonInterval.Of(Of(errors), errors.Length) : Normal(errors)
         );
 
     /// <summary>Returns the loss as a fraction of the clean accuracy, or the added error in standard deviations of the target.</summary>
@@ -46,18 +47,6 @@ internal sealed record RobustnessScore(bool IsAccuracy)
             ? (before - score, before)
             : (score - before, Deviation(clean.Rows.Targets));
         return unit > 0 ? loss / unit : 0;
-    }
-
-    private static ConfidenceInterval Wilson(double accuracy, double rows)
-    {
-        var spread = Z * Z / rows;
-        var middle = accuracy + (spread / 2);
-        var half = Z * Math.Sqrt(((accuracy * (1 - accuracy)) + (spread / 4)) / rows);
-        return new ConfidenceInterval
-        {
-            Low = Math.Clamp((middle - half) / (1 + spread), 0, accuracy),
-            High = Math.Clamp((middle + half) / (1 + spread), accuracy, 1),
-        };
     }
 
     private static ConfidenceInterval Normal(double[] errors)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Operations;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Serving.Traffic;
@@ -7,8 +8,8 @@ namespace OrleansMl.Core.Serving.Traffic;
 public static class SignificanceTests
 {
     /// <summary>
-    /// The two-proportion z test: z = (p₂ − p₁) / √(p(1 − p)(1/n₁ + 1/n₂)) with the pooled p; the interval without pooling
-    /// (Wald). NIST/SEMATECH e-Handbook of Statistical Methods, 7.3.3.
+    /// The two-proportion z test: z = (p₂ − p₁) / √(p(1 − p)(1/n₁ + 1/n₂)) with the pooled p (NIST/SEMATECH e-Handbook of
+    /// Statistical Methods, 7.3.3). The interval is Newcombe's hybrid score interval, which stays valid for rates near 0, such as error rates.
     /// </summary>
     public static MetricComparison Proportions(
         string metric,
@@ -21,8 +22,14 @@ public static class SignificanceTests
         var (p1, p2) = (baseline.Sum / n1, candidate.Sum / n2);
         var pooled = (baseline.Sum + candidate.Sum) / (n1 + n2);
         var variance = pooled * (1 - pooled) * ((1 / n1) + (1 / n2));
-        var apart = (p1 * (1 - p1) / n1) + (p2 * (1 - p2) / n2);
         var z = Ratio(p2 - p1, variance);
+
+        var critical = SpecialFunctions.Quantile(SpecialFunctions.TwoSidedNormal, 1 - confidence);
+        var first = WilsonInterval.Of(p1, n1, critical);
+        var second = WilsonInterval.Of(p2, n2, critical);
+        var below = double.Hypot(p2 - second.Low, first.High - p1);
+        var above = double.Hypot(second.High - p2, p1 - first.Low);
+
         return Compare(
             metric,
             "two-proportion z",
@@ -31,8 +38,7 @@ public static class SignificanceTests
             confidence,
             z,
             SpecialFunctions.TwoSidedNormal(z),
-            Math.Sqrt(apart)
-                * SpecialFunctions.Quantile(SpecialFunctions.TwoSidedNormal, 1 - confidence),
+            (below, above),
             variance,
             pooled * (1 - pooled)
         );
@@ -62,6 +68,8 @@ public static class SignificanceTests
                         + (second * second / (candidate.Count - 1))
                     );
         var t = Ratio(candidate.Mean - baseline.Mean, variance);
+        var margin = Math.Sqrt(variance) * SpecialFunctions.Quantile(at => SpecialFunctions.TwoSidedStudent(at, degrees), 1 - confidence);
+
         return Compare(
             metric,
             "Welch t",
@@ -70,11 +78,7 @@ public static class SignificanceTests
             confidence,
             t,
             SpecialFunctions.TwoSidedStudent(t, degrees),
-            Math.Sqrt(variance)
-                * SpecialFunctions.Quantile(
-                    at => SpecialFunctions.TwoSidedStudent(at, degrees),
-                    1 - confidence
-                ),
+            (margin, margin),
             variance,
             (baseline.Variance + candidate.Variance) / 2
         );
@@ -116,7 +120,7 @@ public static class SignificanceTests
         double confidence,
         double statistic,
         double pValue,
-        double reach,
+        (double Below, double Above) margin,
         double variance,
         double spread
     )
@@ -133,8 +137,8 @@ public static class SignificanceTests
             Baseline = baseline.Mean,
             Candidate = candidate.Mean,
             Difference = difference,
-            Low = difference - reach,
-            High = difference + reach,
+            Low = difference - margin.Below,
+            High = difference + margin.Above,
             Statistic = statistic,
             PValue = pValue,
             AlwaysValidPValue = always,

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Watching.Quality;
 
@@ -67,16 +68,14 @@ public static class QualityMeasures
 
     private static QualityMetric Share(long right, long count)
     {
-        var (n, share) = ((double)count, (double)right / count);
-        var middle = (share + (Z * Z / (2 * n))) / (1 + (Z * Z / n));
-        var half =
-            Z / (1 + (Z * Z / n)) * Math.Sqrt((share * (1 - share) / n) + (Z * Z / (4 * n * n)));
+        var share = (double)right / count;
+        var interval = WilsonInterval.Of(share, count);
         return new QualityMetric
         {
             Measure = WatchMeasure.Accuracy,
             Value = share,
-            Low = Math.Max(0, middle - half),
-            High = Math.Min(1, middle + half),
+            Low = interval.Low,
+            High = interval.High,
         };
     }
 

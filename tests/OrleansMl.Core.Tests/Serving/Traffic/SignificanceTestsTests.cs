@@ -53,6 +53,20 @@ public sealed class SignificanceTestsTests
                 Assert.Equal(p, SpecialFunctions.TwoSidedNormal(z), 1e-9);
             });
 
+    // The bounds are those of statsmodels' confint_proportions_2indep with method="newcomb".
+    [Theory]
+    [InlineData(48, 80, 56, 70, 0.0524, 0.3339)]
+    [InlineData(0, 29, 5, 56, -0.0381, 0.1926)]
+    [InlineData(0, 20, 0, 10, -0.1611, 0.2775)]
+    [InlineData(0, 20, 10, 10, 0.6791, 1)]
+    public void The_interval_of_two_rates_stays_wide_when_a_rate_is_0_or_1(int baselineErrors, int baselineCount, int errors, int count, double low, double high)
+    {
+        var found = SignificanceTests.Proportions("error_rate", new(baselineCount, baselineErrors, baselineErrors), new(count, errors, errors), 0.95);
+
+        Assert.Equal(low, found.Low, 1e-4);
+        Assert.Equal(high, found.High, 1e-4);
+    }
+
     [Fact]
     public void Two_proportions_compare_as_worked_by_hand()
     {
@@ -66,9 +80,6 @@ public sealed class SignificanceTestsTests
 
         Assert.Equal(0.15 / Math.Sqrt(0.275 * 0.725 * 0.02), found.Statistic, 1e-12);
         Assert.Equal(0.15, found.Difference, 1e-12);
-        var reach = 1.959963985 * Math.Sqrt((0.2 * 0.8 / 100) + (0.35 * 0.65 / 100));
-        Assert.Equal(0.15 - reach, found.Low, 1e-7);
-        Assert.Equal(0.15 + reach, found.High, 1e-7);
         Assert.InRange(found.PValue, 0.017, 0.018);
         Assert.False(found.Significant);
     }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Training.Metrics.Intervals;
 
@@ -132,14 +133,7 @@ public sealed class MetricIntervals
         // One more case of each outcome: a perfect score has no variance, but is not certain.
         var smoothed = ((value * cases) + 1) / (cases + 2);
         var rows = smoothed * (1 - smoothed) / (variance.Value + Math.Pow(cases + 2, -2));
-        var k = Math.Pow(variance.Critical, 2) / rows;
-        var middle = (value + (k / 2)) / (1 + k);
-        var half = Math.Sqrt((k * value * (1 - value)) + (k * k / 4)) / (1 + k);
-        return new ConfidenceInterval
-        {
-            Low = Math.Clamp(middle - half, 0, value),
-            High = Math.Max(value, Math.Min(middle + half, 1)),
-        };
+        return WilsonInterval.Of(value, rows, variance.Critical);
     }
 
     /// <summary>A few clusters that dominate an error make its variance uncertain; their kurtosis gives the degrees of freedom that are left.</summary>
