@@ -17,7 +17,8 @@ public sealed class IdTests
     [Fact]
     public void A_model_version_reads_back_what_it_writes() =>
         Gen.Select(Names, Gen.Int[1, int.MaxValue])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (name, version) =>
                 {
                     var id = new ModelVersionId(name, version);
@@ -28,7 +29,8 @@ public sealed class IdTests
     [Fact]
     public void A_dataset_version_reads_back_what_it_writes() =>
         Gen.Select(Names, Gen.Int[1, int.MaxValue])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (name, version) =>
                 {
                     var id = new DatasetVersionId(name, version);

@@ -378,5 +378,8 @@ internal static class FlowCommand
         command.Argument<string>("FLOW", "The flow's name.");
 
     private static Argument<string> File(Command command) =>
-        command.Argument<string>("FILE", "A YAML or JSON file that defines the flow. Use '-' to read standard input.");
+        command.Argument<string>(
+            "FILE",
+            "A YAML or JSON file that defines the flow. Use '-' to read standard input."
+        );
 }

@@ -11,7 +11,10 @@ internal static class ModelAliasCommand
 {
     public static Command Build()
     {
-        var command = new Command("alias", "Point an alias at a model version, or remove the alias.");
+        var command = new Command(
+            "alias",
+            "Point an alias at a model version, or remove the alias."
+        );
         var model = command.Argument<string>("MODEL", "The model's name.");
         var alias = command.Argument<string>("ALIAS", "The alias, for example champion.");
         var version = command.Argument<int?>(

@@ -17,7 +17,11 @@ internal static class TrafficCommand
             Show(),
             Set(),
             Compare(),
-            Move("advance", "Advance the canary rollout to its next traffic percentage.", CanaryAction.Advance),
+            Move(
+                "advance",
+                "Advance the canary rollout to its next traffic percentage.",
+                CanaryAction.Advance
+            ),
             Move(
                 "promote",
                 "Route all traffic to the canary version and point the rollout's alias (such as champion) at that version.",
@@ -92,7 +96,9 @@ internal static class TrafficCommand
                 result.GetValue(outcome) is not null
                 && result.GetValue(split) is not { Length: > 0 }
             )
-                result.AddError("--outcome requires --split. If you use --file, set 'traffic.outcome' in that file instead.");
+                result.AddError(
+                    "--outcome requires --split. If you use --file, set 'traffic.outcome' in that file instead."
+                );
         });
         return command.Runs(async session =>
         {

@@ -73,7 +73,9 @@ internal static class TrafficText
         session.Line(
             "Significance is based on the always-valid p-value, which stays reliable however often you check it."
         );
-        session.Line("The confidence interval and the ordinary p-value are valid only if you chose the sample size in advance.");
+        session.Line(
+            "The confidence interval and the ordinary p-value are valid only if you chose the sample size in advance."
+        );
         if (comparison.Metrics.Any(m => m.Metric == "outcome"))
             session.Line(HigherIsBetter);
     }

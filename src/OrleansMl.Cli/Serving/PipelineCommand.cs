@@ -117,5 +117,8 @@ internal static class PipelineCommand
         );
 
     private static Argument<string> Document(Command command) =>
-        command.Argument<string>("FILE", "A YAML or JSON file that defines the pipeline. Use '-' to read standard input.");
+        command.Argument<string>(
+            "FILE",
+            "A YAML or JSON file that defines the pipeline. Use '-' to read standard input."
+        );
 }

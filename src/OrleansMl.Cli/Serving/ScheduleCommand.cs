@@ -154,7 +154,10 @@ internal static class ScheduleCommand
         command.Argument<string>("SCHEDULE", "The schedule's name.");
 
     private static Argument<string> File(Command command) =>
-        command.Argument<string>("FILE", "A YAML or JSON file that defines the schedule. Use '-' to read standard input.");
+        command.Argument<string>(
+            "FILE",
+            "A YAML or JSON file that defines the schedule. Use '-' to read standard input."
+        );
 
     private static Option<int> Count(Command command) =>
         command.Option("--count", "Number of upcoming run times to show, 1 to 100.", otherwise: 10);

@@ -9,7 +9,10 @@ internal static class AuditCommand
     public static Command Build()
     {
         var command = new Command("audit", "Show who changed what, newest first.");
-        var actor = command.Option<string?>("--actor", "Show only actions by this actor, such as a user or an API key.");
+        var actor = command.Option<string?>(
+            "--actor",
+            "Show only actions by this actor, such as a user or an API key."
+        );
         var action = command.Option<string?>(
             "--action",
             "Show only actions whose name starts with this prefix, for example model.alias."

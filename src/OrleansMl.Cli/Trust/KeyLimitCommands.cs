@@ -18,7 +18,10 @@ internal static class KeyLimitCommands
         var requestBurst = command.Option<double?>("--request-burst", "Burst size in requests.");
         var rows = command.Option<double?>("--rows-per-second", "Predicted rows per second.");
         var rowBurst = command.Option<double?>("--row-burst", "Burst size in rows.");
-        var bytes = command.Option<double?>("--bytes-per-second", "Maximum bytes per second that the key may send in request bodies.");
+        var bytes = command.Option<double?>(
+            "--bytes-per-second",
+            "Maximum bytes per second that the key may send in request bodies."
+        );
         var byteBurst = command.Option<double?>("--byte-burst", "Burst size in bytes.");
         var concurrent = command.Option<int?>("--concurrent", "Maximum concurrent requests.");
         var requestsPerDay = command.Option<long?>("--requests-per-day", "Requests per day (UTC).");

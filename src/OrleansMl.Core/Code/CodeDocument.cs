@@ -21,7 +21,10 @@ public abstract record CodeDocument : IUsesResources
     public string? Code { get; init; }
 
     /// <summary>The text of the entry point.</summary>
-    [Key("The source code to run, written inline instead of uploaded.", Unset = "the code is uploaded")]
+    [Key(
+        "The source code to run, written inline instead of uploaded.",
+        Unset = "the code is uploaded"
+    )]
     [Text("the file's text, at most 200,000 characters", 200_000)]
     public string? Source { get; init; }
 
@@ -36,7 +39,10 @@ public abstract record CodeDocument : IUsesResources
     public JsonObject? Parameters { get; init; }
 
     /// <summary>The datasets, by file name.</summary>
-    [Key("The dataset versions that the code can read. Each is provided as the file NAME.parquet in the folder OML_DATA_DIR.", Unset = "none")]
+    [Key(
+        "The dataset versions that the code can read. Each is provided as the file NAME.parquet in the folder OML_DATA_DIR.",
+        Unset = "none"
+    )]
     [Form(typeof(DatasetFilesRule))]
     public IReadOnlyDictionary<string, string> Datasets { get; init; } =
         new Dictionary<string, string>();

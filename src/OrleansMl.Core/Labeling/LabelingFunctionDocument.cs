@@ -73,7 +73,10 @@ public sealed record LabelingFunctionDocument
     public bool? WholeWords { get; init; }
 
     /// <summary>The time limit of a regular expression.</summary>
-    [Key("How long the regular expression may run per 1,000 rows. The maximum is 1m (one minute).", Unset = "5s")]
+    [Key(
+        "How long the regular expression may run per 1,000 rows. The maximum is 1m (one minute).",
+        Unset = "5s"
+    )]
     [Form(typeof(DurationRule))]
     public TimeSpan? Timeout { get; init; }
 
@@ -112,7 +115,10 @@ public sealed record LabelingFunctionDocument
     public IReadOnlyList<string>? Columns { get; init; }
 
     /// <summary>The value that abstains.</summary>
-    [Key("The value that marks an abstention in the vote columns listed under 'columns'. An empty cell always counts as an abstention.", Unset = "-1")]
+    [Key(
+        "The value that marks an abstention in the vote columns listed under 'columns'. An empty cell always counts as an abstention.",
+        Unset = "-1"
+    )]
     [Form(typeof(ScalarTextRule), "a value")]
     public string? Abstain { get; init; }
 

@@ -94,7 +94,10 @@ internal static class LabelingFunctionRules
                 "'vote' and 'lookup.value' both set the class to vote for. Remove one of the two keys."
             );
         if (function.Abstain is { } abstain && classes.Contains(abstain))
-            yield return ("abstain", $"'{abstain}' is a class name, so it cannot also be the value that marks an abstention.");
+            yield return (
+                "abstain",
+                $"'{abstain}' is a class name, so it cannot also be the value that marks an abstention."
+            );
 
         if (function.Lookup is { Match: { } match } lookup && match.Count != lookup.Keys.Count)
             yield return (

@@ -13,13 +13,18 @@ public sealed record LookupDocument
     public required DatasetReference Dataset { get; init; }
 
     /// <summary>The row's columns.</summary>
-    [Key("The columns to use as the lookup key, taken from the row that is being labeled. Matching is exact and case-sensitive.")]
+    [Key(
+        "The columns to use as the lookup key, taken from the row that is being labeled. Matching is exact and case-sensitive."
+    )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public required IReadOnlyList<string> Keys { get; init; }
 
     /// <summary>The table's columns.</summary>
-    [Key("The columns of the lookup dataset that are compared with the 'keys' columns.", Unset = "the same names as in 'keys'")]
+    [Key(
+        "The columns of the lookup dataset that are compared with the 'keys' columns.",
+        Unset = "the same names as in 'keys'"
+    )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string>? Match { get; init; }

@@ -7,7 +7,6 @@ namespace OrleansMl.Core.Labeling;
 /// <summary>Measures coverage, overlaps, conflicts and accuracy of labeling functions.</summary>
 public sealed class VoteStatistics
 {
-
     private readonly Agreement[] _rows;
     private readonly short[] _known;
     private readonly byte[] _splits;
@@ -87,7 +86,8 @@ public sealed class VoteStatistics
             Correct = correct,
             Incorrect = incorrect,
             Accuracy = labeled == 0 ? null : (double)correct / labeled,
-            AccuracyInterval = labeled == 0 ? null : WilsonInterval.Of((double)correct / labeled, labeled),
+            AccuracyInterval =
+                labeled == 0 ? null : WilsonInterval.Of((double)correct / labeled, labeled),
             Examples = FindExamples(votes, examples),
         };
     }

@@ -11,7 +11,11 @@ internal static class WilsonInterval
     /// <param name="proportion">The observed proportion, from 0 to 1.</param>
     /// <param name="count">The number of independent observations; greater than 0.</param>
     /// <param name="critical">The two-sided critical value. The default gives a 95% interval.</param>
-    public static ConfidenceInterval Of(double proportion, double count, double critical = Critical95)
+    public static ConfidenceInterval Of(
+        double proportion,
+        double count,
+        double critical = Critical95
+    )
     {
         var k = critical * critical / count;
         var center = (proportion + (k / 2)) / (1 + k);

@@ -27,7 +27,8 @@ internal static class OpenApiDescription
                 Type = SecuritySchemeType.ApiKey,
                 In = ParameterLocation.Header,
                 Name = "X-Api-Key",
-                Description = "An API key, sent in its own header instead of the Authorization header.",
+                Description =
+                    "An API key, sent in its own header instead of the Authorization header.",
             },
         };
 

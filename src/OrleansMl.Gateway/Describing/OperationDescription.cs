@@ -92,7 +92,8 @@ internal static class OperationDescription
             Json when schema is { Type: JsonSchemaType.String } => new OpenApiSchema
             {
                 Type = JsonSchemaType.Object,
-                Description = "The definition as a JSON object, with the same keys as the YAML file.",
+                Description =
+                    "The definition as a JSON object, with the same keys as the YAML file.",
             },
             _ => schema,
         };

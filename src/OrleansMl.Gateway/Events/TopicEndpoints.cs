@@ -83,7 +83,10 @@ internal static class TopicEndpoints
             )
             .WithSummary("Follow a topic as Server-Sent Events")
             .WithName("followTopic")
-            .TakesQuery("from", "Where to start reading: 'earliest', 'latest', a time (ISO 8601) or one position per partition. Default: latest.")
+            .TakesQuery(
+                "from",
+                "Where to start reading: 'earliest', 'latest', a time (ISO 8601) or one position per partition. Default: latest."
+            )
             .TakesHeader("Last-Event-ID", "The position from which an interrupted stream resumes.")
             .Produces<EventRecord>(StatusCodes.Status200OK, "text/event-stream");
     }

@@ -82,7 +82,10 @@ internal static class JobEndpoints
                 "jobId",
                 "A job ID of your choice. Submitting the same ID again returns the existing job."
             )
-            .TakesQuery("reference", "The model version to use: a number, an alias or 'latest'. Default: the served version.")
+            .TakesQuery(
+                "reference",
+                "The model version to use: a number, an alias or 'latest'. Default: the served version."
+            )
             .TakesQuery(
                 "keepSeconds",
                 "How long the result is kept, in seconds.",

@@ -88,7 +88,10 @@ internal static class RunEndpoints
         runs.MapGet("/{id}", FindAsync).WithSummary("Show a run");
         runs.MapGet("/{id}/metrics", MetricsAsync)
             .WithSummary("List a run's metric points by step")
-            .TakesQuery("series", "The metric series to return: 'step', 'train', 'validation' or 'test'; default: all.")
+            .TakesQuery(
+                "series",
+                "The metric series to return: 'step', 'train', 'validation' or 'test'; default: all."
+            )
             .TakesQuery(
                 "limit",
                 "Maximum number of metric points to return; default 1,000.",

@@ -52,7 +52,9 @@ internal static class DatasetChecks
                 $"dataset '{name}': the request replaces the data files (shards) of an earlier version, but does not say which version."
             );
         if (commit.NewShards.Count == 0)
-            throw new InvalidInputException($"dataset '{name}': the new version contains no shards (data files).");
+            throw new InvalidInputException(
+                $"dataset '{name}': the new version contains no shards (data files)."
+            );
         foreach (var shard in commit.NewShards)
         {
             if (shard.Rows < 1 || shard.Bytes < 1)

@@ -86,7 +86,10 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
 
         await ImportAsync("codes-empty-cell");
         var job = (await BatchAsync("codes-empty-cell")).Done();
-        Assert.Contains("imputed in columns that were complete in training: 'weight' with", job.Out);
+        Assert.Contains(
+            "imputed in columns that were complete in training: 'weight' with",
+            job.Out
+        );
         Assert.Equal(
             ["B7 left", "204 left", "315 right", "C2 right", "101 left"],
             (await RowsAsync("codes-empty-cell-scored")).Select(row =>

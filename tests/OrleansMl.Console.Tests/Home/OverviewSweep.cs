@@ -240,7 +240,10 @@ public sealed class OverviewSweep(SweepSite site, Browser browser)
             Describe(new(silo with { Status = "Dead" }, [], null))
         );
         Assert.Equal(
-            ["Silo a cannot run tasks in these compute slots: cuda:0.", "The disk of silo a is 95% full."],
+            [
+                "Silo a cannot run tasks in these compute slots: cuda:0.",
+                "The disk of silo a is 95% full.",
+            ],
             Describe(new(silo, slots, WithDisk(0.95)))
         );
 

@@ -24,7 +24,8 @@ public sealed class DatasetDatesTests
     [Fact]
     public void Every_date_that_a_column_can_hold_comes_back_from_its_text() =>
         Gen.Long[DatasetDates.Earliest, DatasetDates.Latest]
-            .Seeded().Sample(date =>
+            .Seeded()
+            .Sample(date =>
                 DatasetDates.TryParse(DatasetDates.Format(date), out var read) && read == date
             );
 

@@ -42,7 +42,8 @@ public sealed class DatasetStatisticsTests
     {
         AnyRow
             .Array[1, 80]
-            .Seeded().Sample(rows =>
+            .Seeded()
+            .Sample(rows =>
             {
                 foreach (var split in Sum(rows))
                 {
@@ -87,7 +88,8 @@ public sealed class DatasetStatisticsTests
     public void Combined_statistics_equal_those_of_all_rows()
     {
         Gen.Select(AnyRow.Array[0, 60], AnyRow.Array[0, 60])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (left, right) =>
                 {
                     var combined = DatasetStatistics.Combine(

@@ -9,7 +9,8 @@ public sealed class QuantileSketchTests
     [Fact]
     public void Every_rank_is_within_its_bound_whatever_the_order_and_the_repetitions() =>
         Gen.Select(Gen.Int[0, Shapes - 1], Gen.Int[1, 60_000], Gen.Int[8, 300], Gen.Int)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (shape, count, capacity, seed) =>
                     Check(Stream(shape, count, new Random(seed)), capacity),
                 iter: 60
@@ -48,7 +49,8 @@ public sealed class QuantileSketchTests
     public void Two_streams_together_are_within_both_bounds_and_the_points_between() =>
         // Without a value that makes up much: below one, ranks are drawn towards it.
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 3], Gen.Int)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (left, right, seed) =>
                 {
                     int[] shapes = [0, 1, 2, 4];

@@ -24,7 +24,8 @@ public sealed class SplitAssignerTests
     public void Strata_keep_their_shares_to_within_one_row_in_every_split_after_every_row()
     {
         Gen.Select(Shares, Gen.Long, Gen.Int[0, 3].Array[1, 3000])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (shares, seed, strata) =>
                 {
                     var assigner = new SplitAssigner(Stratified(shares, seed));
@@ -107,7 +108,8 @@ public sealed class SplitAssignerTests
     public void Hashed_splits_do_not_depend_on_order()
     {
         Gen.Select(Gen.Long, Gen.ULong.Array[1, 200])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (seed, hashes) =>
                 {
                     var policy = new SplitPolicy { Seed = seed };

@@ -8,7 +8,8 @@ public sealed class PartitionShareTests
     [Fact]
     public void Whatever_the_start_three_turns_of_all_members_leave_every_partition_with_one_evenly() =>
         Gen.Select(Gen.Int[1, 64], Gen.Int[1, 12], Gen.Int[0, 15].Array[64])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (partitions, members, start) =>
                 {
                     var names = Enumerable.Range(0, members).Select(i => $"m{i}").ToList();

@@ -22,7 +22,8 @@ public sealed class LimitRegistryTests
     [Fact]
     public void The_silos_together_let_no_more_through_than_rate_and_burst_and_one_request_a_silo() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[0, 60].Array[4, 60])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (count, loads) =>
                 {
                     using var world = new LimitWorld();

@@ -49,7 +49,8 @@ public sealed class LimitSharesTests
                     150
                 ]
             )
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (count, steps) =>
                 {
                     var shares = Begin();
@@ -80,7 +81,8 @@ public sealed class LimitSharesTests
     public void Each_silo_comes_to_the_least_of_its_demand_and_an_equal_part() =>
         Gen.Double[0.05, 3]
             .Array[1, 6]
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 demands =>
                 {
                     var shares = Begin();

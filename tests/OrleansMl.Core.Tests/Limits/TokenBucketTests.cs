@@ -16,55 +16,59 @@ public sealed class TokenBucketTests
 
     [Fact]
     public void Over_no_window_more_is_given_than_its_rate_and_the_burst() =>
-        Loads.Seeded().Sample(
-            load =>
-            {
-                var bucket = new TokenBucket(load.Rate, load.Burst, load.Burst, 0, Frequency);
-                var taken = new List<(long At, int Cost)>();
-                var now = 0L;
-                foreach (var (pause, cost) in load.Calls)
+        Loads
+            .Seeded()
+            .Sample(
+                load =>
                 {
-                    now += pause;
-                    if (cost <= load.Burst && bucket.Take(cost, now) == 0)
-                        taken.Add((now, cost));
-                }
-                for (var from = 0; from < taken.Count; from++)
-                {
-                    var sum = 0.0;
-                    for (var to = from; to < taken.Count; to++)
+                    var bucket = new TokenBucket(load.Rate, load.Burst, load.Burst, 0, Frequency);
+                    var taken = new List<(long At, int Cost)>();
+                    var now = 0L;
+                    foreach (var (pause, cost) in load.Calls)
                     {
-                        sum += taken[to].Cost;
-                        var seconds = (taken[to].At - taken[from].At) / (double)Frequency;
-                        if (sum > load.Burst + (load.Rate * seconds) + 1e-3)
-                            return false;
+                        now += pause;
+                        if (cost <= load.Burst && bucket.Take(cost, now) == 0)
+                            taken.Add((now, cost));
                     }
-                }
-                return true;
-            },
-            iter: 500
-        );
+                    for (var from = 0; from < taken.Count; from++)
+                    {
+                        var sum = 0.0;
+                        for (var to = from; to < taken.Count; to++)
+                        {
+                            sum += taken[to].Cost;
+                            var seconds = (taken[to].At - taken[from].At) / (double)Frequency;
+                            if (sum > load.Burst + (load.Rate * seconds) + 1e-3)
+                                return false;
+                        }
+                    }
+                    return true;
+                },
+                iter: 500
+            );
 
     [Fact]
     public void Who_waits_as_long_as_told_is_served() =>
-        Loads.Seeded().Sample(
-            load =>
-            {
-                var bucket = new TokenBucket(load.Rate, load.Burst, load.Burst, 0, Frequency);
-                var now = 0L;
-                foreach (var (pause, cost) in load.Calls)
+        Loads
+            .Seeded()
+            .Sample(
+                load =>
                 {
-                    now += pause / 100;
-                    var wait = bucket.Take(cost, now);
-                    if (wait == 0)
-                        continue;
-                    now += wait;
-                    if (bucket.Take(cost, now) != 0)
-                        return false;
-                }
-                return true;
-            },
-            iter: 500
-        );
+                    var bucket = new TokenBucket(load.Rate, load.Burst, load.Burst, 0, Frequency);
+                    var now = 0L;
+                    foreach (var (pause, cost) in load.Calls)
+                    {
+                        now += pause / 100;
+                        var wait = bucket.Take(cost, now);
+                        if (wait == 0)
+                            continue;
+                        now += wait;
+                        if (bucket.Take(cost, now) != 0)
+                            return false;
+                    }
+                    return true;
+                },
+                iter: 500
+            );
 
     [Fact]
     public void Threads_together_take_no_more_than_there_is()

@@ -46,7 +46,8 @@ public sealed class UsageLedgersTests
                     Gen.Int[0, 20_000]
                 ).Array[1, 200]
             )
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (perDay, perMonth, steps) =>
                 {
                     var policy = new LimitPolicy

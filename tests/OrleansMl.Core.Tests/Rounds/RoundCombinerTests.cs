@@ -48,28 +48,32 @@ public sealed class RoundCombinerTests
         ];
         var start = Values(random);
         var expected = Hash([.. rounds.Select(r => (r, new int[r.Length]))], null);
-        Gen.Int.Seeded().Sample(
-            seed =>
-            {
-                var order = new Random(seed);
-                Assert.Equal(
-                    expected,
-                    Hash(
-                        [
-                            .. rounds.Select(r =>
-                            {
-                                var shuffled = r.ToArray();
-                                order.Shuffle(shuffled);
-                                return (shuffled, shuffled.Select(_ => order.Next(3)).ToArray());
-                            }),
-                        ],
-                        workers
-                    )
-                );
-            },
-            iter: 8,
-            threads: 1
-        );
+        Gen.Int.Seeded()
+            .Sample(
+                seed =>
+                {
+                    var order = new Random(seed);
+                    Assert.Equal(
+                        expected,
+                        Hash(
+                            [
+                                .. rounds.Select(r =>
+                                {
+                                    var shuffled = r.ToArray();
+                                    order.Shuffle(shuffled);
+                                    return (
+                                        shuffled,
+                                        shuffled.Select(_ => order.Next(3)).ToArray()
+                                    );
+                                }),
+                            ],
+                            workers
+                        )
+                    );
+                },
+                iter: 8,
+                threads: 1
+            );
 
         string Hash((Sent[] Sent, int[] Leaves)[] played, IWorkers? by)
         {

@@ -136,7 +136,8 @@ public sealed class ScheduleTimesTests
                 Gen.Long[0, 3_000_000],
                 Gen.Long[0, 20_000]
             )
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (cron, zone, begin, minutes) =>
                 {
                     var times = Times(Spec(cron, zone));

@@ -52,7 +52,8 @@ public sealed class ScoringDocumentTests
     [Fact]
     public void Tensors_come_back_from_a_file_as_they_were_and_no_cut_file_is_read() =>
         Gen.Select(Gen.Byte.Array[0, 50], Gen.Byte.Array[0, 50], Gen.Int[0, 200])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (a, b, cut) =>
                 {
                     InferenceTensor[] tensors = [Tensor("ä \"x\"", a), Tensor("", b)];

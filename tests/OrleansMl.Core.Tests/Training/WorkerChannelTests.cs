@@ -12,7 +12,8 @@ public sealed class WorkerChannelTests
     public void What_is_sent_is_received_in_order_even_in_small_pieces()
     {
         Gen.Select(Gen.Int[1, 7], Gen.Double.Array[0, 50], Gen.String)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (pieces, values, text) =>
                 {
                     using var stream = new MemoryStream();

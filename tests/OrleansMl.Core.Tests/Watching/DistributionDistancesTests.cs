@@ -86,18 +86,24 @@ public sealed class DistributionDistancesTests
     [Fact]
     public void Distances_are_symmetric_and_zero_of_the_same_shares()
     {
-        Pairs.Seeded().Sample(pair =>
-        {
-            foreach (var distance in All)
+        Pairs
+            .Seeded()
+            .Sample(pair =>
             {
-                var there = distance(pair.Live, pair.Reference);
-                Assert.InRange(there, 0, double.MaxValue);
-                Assert.Equal(there, distance(pair.Reference, pair.Live), 1e-9);
-                Assert.Equal(0, distance(pair.Live, [.. pair.Live.Select(n => 3 * n)]), 1e-7);
-            }
-            Assert.InRange(DistributionDistances.JensenShannon(pair.Live, pair.Reference), 0, 1);
-            Assert.InRange(DistributionDistances.Chebyshev(pair.Live, pair.Reference), 0, 1);
-        });
+                foreach (var distance in All)
+                {
+                    var there = distance(pair.Live, pair.Reference);
+                    Assert.InRange(there, 0, double.MaxValue);
+                    Assert.Equal(there, distance(pair.Reference, pair.Live), 1e-9);
+                    Assert.Equal(0, distance(pair.Live, [.. pair.Live.Select(n => 3 * n)]), 1e-7);
+                }
+                Assert.InRange(
+                    DistributionDistances.JensenShannon(pair.Live, pair.Reference),
+                    0,
+                    1
+                );
+                Assert.InRange(DistributionDistances.Chebyshev(pair.Live, pair.Reference), 0, 1);
+            });
     }
 
     [Fact]
@@ -105,7 +111,8 @@ public sealed class DistributionDistancesTests
     {
         Gen.Select(Pairs, Gen.Long[0, 1_000].Array[12])
             .Where(t => t.Item2.Take(t.Item1.Live.Length).Sum() > 0)
-            .Seeded().Sample(t =>
+            .Seeded()
+            .Sample(t =>
             {
                 var (a, b) = t.Item1;
                 long[] c = [.. t.Item2.Take(a.Length)];

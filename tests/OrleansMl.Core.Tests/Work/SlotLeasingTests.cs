@@ -259,16 +259,18 @@ public sealed class SlotLeasingTests
 
     [Fact]
     public void No_slot_has_two_leases_no_run_two_slots_and_the_first_come_is_first_served() =>
-        Steps.Seeded().Sample(
-            steps =>
-            {
-                var model = new World();
-                foreach (var step in steps)
-                    model.Take(step);
-            },
-            iter: 2_000,
-            print: steps => string.Join(", ", steps)
-        );
+        Steps
+            .Seeded()
+            .Sample(
+                steps =>
+                {
+                    var model = new World();
+                    foreach (var step in steps)
+                        model.Take(step);
+                },
+                iter: 2_000,
+                print: steps => string.Join(", ", steps)
+            );
 
     private static SlotLeasing Leased(out SlotLease lease)
     {

@@ -13,7 +13,8 @@ public sealed class SlotSchedulingTests
     [Fact]
     public void A_project_with_1000_urgent_tasks_delays_another_projects_task_by_one_task_at_most() =>
         Gen.Select(Gen.Int[1, 4], Gen.Int[0, 6], Gen.Bool, Gen.Int[0, 100])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (slots, endedBefore, restarts, pick) =>
                 {
                     var pool = new SimulatedPool(
@@ -57,7 +58,8 @@ public sealed class SlotSchedulingTests
                 Gen.Int[0, 2],
                 Gen.Select(Gen.Int[0, 6], Gen.Int[0, 59]).Array[0, 80]
             )
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (cpu, cuda, steps) =>
                 {
                     var pool = new SimulatedPool(Devices, Project("a", cpu, cuda), Project("b"));
@@ -186,7 +188,13 @@ public sealed class SlotSchedulingTests
     [InlineData("x", "cuda", 1, null, "Every suitable slot is unavailable: s/cuda:0 (no driver).")]
     [InlineData("x", "auto", 1, "north", "No silo with a compute slot has the labels zone=north.")]
     [InlineData("x", "cpu", 2, null, "The task needs 2 slots on one silo")]
-    [InlineData("a.x", "auto", 1, null, "quota of project 'a'. The project already uses 1 of 1 cpu slots.")]
+    [InlineData(
+        "a.x",
+        "auto",
+        1,
+        null,
+        "quota of project 'a'. The project already uses 1 of 1 cpu slots."
+    )]
     [InlineData("a.x", "cuda", 1, null, "Project 'a' has a quota of 0 cuda slots")]
     public void A_task_that_no_slot_can_take_has_a_reason(
         string id,

@@ -334,7 +334,8 @@ public sealed class CsvImportTests : IDisposable
             text.Null()
         );
         row.Array[1, 60]
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 rows =>
                 {
                     // A letter, fraction and truth value first pin the kinds whatever else the table holds.

@@ -33,10 +33,12 @@ public sealed class DamagedFileTests
     public void Damaged_idx_is_imported_or_refused()
     {
         var labels = Idx.Labels(5);
-        Damage.Seeded().Sample(
-            damage => ImportsOrRefuses("idx", Apply(Idx.Images(5), damage, 16), labels),
-            iter: 200
-        );
+        Damage
+            .Seeded()
+            .Sample(
+                damage => ImportsOrRefuses("idx", Apply(Idx.Images(5), damage, 16), labels),
+                iter: 200
+            );
     }
 
     [Fact]
@@ -67,7 +69,9 @@ public sealed class DamagedFileTests
             writer.Close();
         }
         var whole = File.ReadAllBytes(path);
-        Damage.Seeded().Sample(damage => ImportsOrRefuses("parquet", Apply(whole, damage)), iter: 200);
+        Damage
+            .Seeded()
+            .Sample(damage => ImportsOrRefuses("parquet", Apply(whole, damage)), iter: 200);
     }
 
     private static byte[] Apply(byte[] whole, (int At, byte Value)[] damage, int within = 0)

@@ -40,7 +40,8 @@ public sealed class BatchingTests : IDisposable
             input.Shape.Skip(1).Aggregate(1L, (product, d) => product * Math.Max(d, 1));
         Gen.Int[1, 5]
             .Array[2, 8]
-            .Seeded().Sample(rows =>
+            .Seeded()
+            .Sample(rows =>
             {
                 var calls = rows.Select(
                         (count, call) =>

@@ -68,7 +68,8 @@ public sealed partial class OnnxInferenceEngineTests
         var whole = TestModels.Endless();
         Gen.Select(Gen.Int[0, whole.Length - 1], Gen.Byte)
             .Array[1, 4]
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 edits =>
                 {
                     var bytes = whole.ToArray();

@@ -111,7 +111,8 @@ public sealed partial class OnnxInferenceEngineTests : IDisposable
         Gen.Float[-1e6f, 1e6f]
             .Array[3, 60]
             .Select(v => v[..(v.Length / 3 * 3)])
-            .Seeded().Sample(values =>
+            .Seeded()
+            .Sample(values =>
             {
                 // In the middle of a larger buffer, as a gateway's pooled body is.
                 var buffer = new byte[16 + (values.Length * 4)];

@@ -16,7 +16,8 @@ public sealed class BatchTests
     [Fact]
     public void Pixels_are_normalized_as_the_formula_says() =>
         Gen.Select(Gen.Bool, Gen.Byte.Array[60], Gen.OneOf(Gen.Const(1f), Gen.Float[0, 2]))
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (gray, pixels, brightness) =>
                 {
                     var image = gray ? Gray : Color;
@@ -38,7 +39,8 @@ public sealed class BatchTests
     public void Without_augmentation_switched_on_images_stay_as_they_are() =>
         Gen
             .Byte.Array[60]
-            .Seeded().Sample(pixels =>
+            .Seeded()
+            .Sample(pixels =>
             {
                 var augmenter = new ImageAugmenter(new AugmentationConfig(), Color, 1);
                 augmenter.Begin(7, 0);

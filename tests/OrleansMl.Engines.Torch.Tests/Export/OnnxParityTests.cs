@@ -62,7 +62,16 @@ public sealed class OnnxParityTests
     public void A_probability_keeps_its_significant_digits_at_an_extreme_logit(float logit)
     {
         var plan = Plans.All["logistic regression"];
-        var onlyBias = ParameterNames.Of(plan).Select(spec => new NamedParameter(spec.Name, spec.Shape, spec.Name.EndsWith("bias", StringComparison.Ordinal) ? new[] { logit } : new float[2])).ToList();
+        var onlyBias = ParameterNames
+            .Of(plan)
+            .Select(spec => new NamedParameter(
+                spec.Name,
+                spec.Shape,
+                spec.Name.EndsWith("bias", StringComparison.Ordinal)
+                    ? new[] { logit }
+                    : new float[2]
+            ))
+            .ToList();
         var inputs = ReadInputs(plan, RandomRows.Of(plan, Rows, 1));
 
         var served = RunOnnx(plan, onlyBias, inputs.ToTensors())[ScoreOutput(plan.Heads[0])];
@@ -98,7 +107,12 @@ public sealed class OnnxParityTests
 
     private static RawInputRecorder ReadInputs(ModelPlan plan, MemoryDataset data)
     {
-        var columns = data.ReadShard("", [], [.. plan.Inputs.Select(i => i.Column), .. plan.Heads.Select(h => h.Column)]).Single();
+        var columns = data.ReadShard(
+                "",
+                [],
+                [.. plan.Inputs.Select(i => i.Column), .. plan.Heads.Select(h => h.Column)]
+            )
+            .Single();
         var inputs = new RawInputRecorder(plan, Rows);
         for (var row = 0; row < Rows; row++)
             inputs.Add(columns.Columns, row);

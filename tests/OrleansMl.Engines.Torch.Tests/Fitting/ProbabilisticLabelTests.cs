@@ -105,7 +105,10 @@ public sealed class ProbabilisticLabelTests : IDisposable
                 "[{ name: y_probability_1, type: number }]"
             )
         );
-        Assert.Contains("'y_probability_1' was generated together with the label 'y'", error.Message);
+        Assert.Contains(
+            "'y_probability_1' was generated together with the label 'y'",
+            error.Message
+        );
     }
 
     private TrainingOutcome Train(

@@ -161,7 +161,8 @@ public sealed class OptimizerTests
     public void Sums_of_squares_are_exact_to_double_precision() =>
         Gen.Float[-1e6f, 1e6f]
             .Array[0, 200]
-            .Seeded().Sample(values =>
+            .Seeded()
+            .Sample(values =>
             {
                 var expected = values.Sum(v => (double)v * v);
                 var sum = UpdateKernels.SumOfSquares(values);

@@ -111,18 +111,24 @@ public sealed partial class TensorJsonTests
             )
             select $"{sign}{(whole.Length > 0 ? whole : "0")}{fraction}{exponent}";
 
-        numbers.Seeded().Sample(text =>
-        {
-            var utf8 = Encoding.UTF8.GetBytes(text);
-            Assert.Equal(
-                BitConverter.SingleToUInt32Bits(float.Parse(text, CultureInfo.InvariantCulture)),
-                BitConverter.SingleToUInt32Bits(DecimalText.ToSingle(utf8))
-            );
-            Assert.Equal(
-                BitConverter.DoubleToUInt64Bits(double.Parse(text, CultureInfo.InvariantCulture)),
-                BitConverter.DoubleToUInt64Bits(DecimalText.ToDouble(utf8))
-            );
-        });
+        numbers
+            .Seeded()
+            .Sample(text =>
+            {
+                var utf8 = Encoding.UTF8.GetBytes(text);
+                Assert.Equal(
+                    BitConverter.SingleToUInt32Bits(
+                        float.Parse(text, CultureInfo.InvariantCulture)
+                    ),
+                    BitConverter.SingleToUInt32Bits(DecimalText.ToSingle(utf8))
+                );
+                Assert.Equal(
+                    BitConverter.DoubleToUInt64Bits(
+                        double.Parse(text, CultureInfo.InvariantCulture)
+                    ),
+                    BitConverter.DoubleToUInt64Bits(DecimalText.ToDouble(utf8))
+                );
+            });
     }
 
     [Fact]

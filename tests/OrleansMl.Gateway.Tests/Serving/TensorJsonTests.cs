@@ -133,28 +133,30 @@ public sealed partial class TensorJsonTests
             from nested in Gen.Bool
             from order in Gen.Int[0, 3]
             select (tensor, nested, order)
-        ).Seeded().Sample(sample =>
-        {
-            var (tensor, nested, order) = sample;
-            using var written = JsonDocument.Parse(WriteJson(tensor));
-            var output = written.RootElement.GetProperty("outputs")[0];
-            var data = output.GetProperty("data");
-            string[] members =
-            [
-                "\"name\":\"x\"",
-                $"\"shape\":{output.GetProperty("shape").GetRawText()}",
-                $"\"datatype\":\"{tensor.Datatype}\"",
-                $"\"data\":{(nested ? Nest(data, tensor.Shape) : data.GetRawText())}",
-            ];
-            var rotated = members.Skip(order).Concat(members.Take(order));
+        )
+            .Seeded()
+            .Sample(sample =>
+            {
+                var (tensor, nested, order) = sample;
+                using var written = JsonDocument.Parse(WriteJson(tensor));
+                var output = written.RootElement.GetProperty("outputs")[0];
+                var data = output.GetProperty("data");
+                string[] members =
+                [
+                    "\"name\":\"x\"",
+                    $"\"shape\":{output.GetProperty("shape").GetRawText()}",
+                    $"\"datatype\":\"{tensor.Datatype}\"",
+                    $"\"data\":{(nested ? Nest(data, tensor.Shape) : data.GetRawText())}",
+                ];
+                var rotated = members.Skip(order).Concat(members.Take(order));
 
-            var parsed = Parse($$"""{"inputs":[{ {{string.Join(",", rotated)}} }]}""");
+                var parsed = Parse($$"""{"inputs":[{ {{string.Join(",", rotated)}} }]}""");
 
-            var back = Assert.Single(parsed.Request.Inputs);
-            Assert.Equal(tensor.Shape, back.Shape);
-            Assert.Equal(tensor.Datatype, back.Datatype);
-            Assert.Equal(tensor.Data.ToArray(), back.Data.ToArray());
-        });
+                var back = Assert.Single(parsed.Request.Inputs);
+                Assert.Equal(tensor.Shape, back.Shape);
+                Assert.Equal(tensor.Datatype, back.Datatype);
+                Assert.Equal(tensor.Data.ToArray(), back.Data.ToArray());
+            });
     }
 
     [Fact]
@@ -165,45 +167,49 @@ public sealed partial class TensorJsonTests
             from before in Gen.Int[0, 9]
             from head in Gen.Int[0, 7]
             select (tensor, before, head)
-        ).Seeded().Sample(sample =>
-        {
-            var (tensor, before, head) = sample;
-            var shape = $"[{string.Join(",", tensor.Shape)}]";
-            var json =
-                $$$"""{"inputs":[{"name":"b","shape":[{{{before}}}],"datatype":"BOOL","parameters":{"binary_data_size":{{{before}}}}},{"name":"x","shape":{{{shape}}},"datatype":"{{{tensor.Datatype}}}","parameters":{"binary_data_size":{{{tensor.Data.Length}}}}}]}""";
-            byte[] body = [.. new byte[head], .. new byte[before], .. tensor.Data.Span];
+        )
+            .Seeded()
+            .Sample(sample =>
+            {
+                var (tensor, before, head) = sample;
+                var shape = $"[{string.Join(",", tensor.Shape)}]";
+                var json =
+                    $$$"""{"inputs":[{"name":"b","shape":[{{{before}}}],"datatype":"BOOL","parameters":{"binary_data_size":{{{before}}}}},{"name":"x","shape":{{{shape}}},"datatype":"{{{tensor.Datatype}}}","parameters":{"binary_data_size":{{{tensor.Data.Length}}}}}]}""";
+                byte[] body = [.. new byte[head], .. new byte[before], .. tensor.Data.Span];
 
-            var binary = InferenceRequestReader
-                .Read(Encoding.UTF8.GetBytes(json), body.AsMemory(head), new TensorMemory())
-                .Request.Inputs[1];
-            using var written = JsonDocument.Parse(WriteJson(tensor));
-            var data = written.RootElement.GetProperty("outputs")[0].GetProperty("data");
-            var read = Parse(
-                $$$"""{"inputs":[{"name":"x","shape":{{{shape}}},"datatype":"{{{tensor.Datatype}}}","data":{{{data.GetRawText()}}}}]}"""
-            ).Request.Inputs[0];
+                var binary = InferenceRequestReader
+                    .Read(Encoding.UTF8.GetBytes(json), body.AsMemory(head), new TensorMemory())
+                    .Request.Inputs[1];
+                using var written = JsonDocument.Parse(WriteJson(tensor));
+                var data = written.RootElement.GetProperty("outputs")[0].GetProperty("data");
+                var read = Parse(
+                    $$$"""{"inputs":[{"name":"x","shape":{{{shape}}},"datatype":"{{{tensor.Datatype}}}","data":{{{data.GetRawText()}}}}]}"""
+                ).Request.Inputs[0];
 
-            Assert.Equal(tensor.Data.ToArray(), binary.Data.ToArray());
-            Assert.Equal(read.Data.ToArray(), binary.Data.ToArray());
-            var size = TensorElements.SizeOf(tensor.Datatype)!.Value;
-            Assert.True(
-                System.Runtime.InteropServices.MemoryMarshal.TryGetArray(binary.Data, out var place)
-                    && (size <= 1 || place.Offset % size == 0)
-            );
-            var answer = new ArrayBufferWriter<byte>();
-            var tails = InferenceResponseWriter.Write(
-                answer,
-                new InferenceResponse
-                {
-                    Model = "m",
-                    Version = 1,
-                    Outputs = [tensor],
-                },
-                [],
-                [],
-                isBinary: true
-            );
-            Assert.Equal(tensor.Data.ToArray(), Assert.Single(tails!).ToArray());
-        });
+                Assert.Equal(tensor.Data.ToArray(), binary.Data.ToArray());
+                Assert.Equal(read.Data.ToArray(), binary.Data.ToArray());
+                var size = TensorElements.SizeOf(tensor.Datatype)!.Value;
+                Assert.True(
+                    System.Runtime.InteropServices.MemoryMarshal.TryGetArray(
+                        binary.Data,
+                        out var place
+                    ) && (size <= 1 || place.Offset % size == 0)
+                );
+                var answer = new ArrayBufferWriter<byte>();
+                var tails = InferenceResponseWriter.Write(
+                    answer,
+                    new InferenceResponse
+                    {
+                        Model = "m",
+                        Version = 1,
+                        Outputs = [tensor],
+                    },
+                    [],
+                    [],
+                    isBinary: true
+                );
+                Assert.Equal(tensor.Data.ToArray(), Assert.Single(tails!).ToArray());
+            });
     }
 
     [Theory]
@@ -309,26 +315,28 @@ public sealed partial class TensorJsonTests
             from b in Gen.Byte
             from cut in Gen.Bool
             select (at, b, cut)
-        ).Seeded().Sample(
-            change =>
-            {
-                var bytes = change.cut ? valid[..change.at] : (byte[])valid.Clone();
-                if (!change.cut)
-                    bytes[change.at] = change.b;
-                try
+        )
+            .Seeded()
+            .Sample(
+                change =>
                 {
-                    InferenceRequestReader.Read(bytes, new TensorMemory());
-                }
-                catch (Exception e)
-                {
-                    Assert.True(
-                        e is InvalidInputException or JsonException,
-                        $"{e.GetType()}: {Encoding.UTF8.GetString(bytes)}"
-                    );
-                }
-            },
-            iter: 20_000
-        );
+                    var bytes = change.cut ? valid[..change.at] : (byte[])valid.Clone();
+                    if (!change.cut)
+                        bytes[change.at] = change.b;
+                    try
+                    {
+                        InferenceRequestReader.Read(bytes, new TensorMemory());
+                    }
+                    catch (Exception e)
+                    {
+                        Assert.True(
+                            e is InvalidInputException or JsonException,
+                            $"{e.GetType()}: {Encoding.UTF8.GetString(bytes)}"
+                        );
+                    }
+                },
+                iter: 20_000
+            );
     }
 
     [Fact]
@@ -344,36 +352,38 @@ public sealed partial class TensorJsonTests
             from datatype in datatypes
             from missing in Gen.Bool.Array[1, 20]
             select (datatype, missing)
-        ).Seeded().Sample(sample =>
-        {
-            var (datatype, missing) = sample;
-            var value = datatype == "BYTES" ? "\"a longer text\"" : "7";
-            var items = missing.Select(isMissing => isMissing ? "null" : value);
+        )
+            .Seeded()
+            .Sample(sample =>
+            {
+                var (datatype, missing) = sample;
+                var value = datatype == "BYTES" ? "\"a longer text\"" : "7";
+                var items = missing.Select(isMissing => isMissing ? "null" : value);
 
-            var parsed = Parse(
-                $$"""{"inputs":[{"name":"x","shape":[{{missing.Length}}],"datatype":"{{datatype}}","data":[{{string.Join(",", items)}}]}]}"""
-            );
+                var parsed = Parse(
+                    $$"""{"inputs":[{"name":"x","shape":[{{missing.Length}}],"datatype":"{{datatype}}","data":[{{string.Join(",", items)}}]}]}"""
+                );
 
-            byte[] expected =
-            [
-                .. missing.SelectMany(isMissing =>
-                    datatype switch
-                    {
-                        "FP32" => BitConverter.GetBytes(isMissing ? float.NaN : 7),
-                        "FP64" => BitConverter.GetBytes(isMissing ? double.NaN : 7),
-                        "INT64" => BitConverter.GetBytes(isMissing ? long.MinValue : 7),
-                        _ => Pack([isMissing ? "" : "a longer text"]),
-                    }
-                ),
-            ];
-            Assert.Equal(expected, parsed.Request.Inputs[0].Data.ToArray());
-            Assert.Equal(
-                missing.Contains(true)
-                    ? [new MissingElement("x", datatype, Array.IndexOf(missing, true))]
-                    : [],
-                parsed.Missing
-            );
-        });
+                byte[] expected =
+                [
+                    .. missing.SelectMany(isMissing =>
+                        datatype switch
+                        {
+                            "FP32" => BitConverter.GetBytes(isMissing ? float.NaN : 7),
+                            "FP64" => BitConverter.GetBytes(isMissing ? double.NaN : 7),
+                            "INT64" => BitConverter.GetBytes(isMissing ? long.MinValue : 7),
+                            _ => Pack([isMissing ? "" : "a longer text"]),
+                        }
+                    ),
+                ];
+                Assert.Equal(expected, parsed.Request.Inputs[0].Data.ToArray());
+                Assert.Equal(
+                    missing.Contains(true)
+                        ? [new MissingElement("x", datatype, Array.IndexOf(missing, true))]
+                        : [],
+                    parsed.Missing
+                );
+            });
     }
 
     [Fact]

@@ -86,7 +86,8 @@ public sealed class WorkGrainTests
         await world.SubmitAsync("cancelled", slots: 3);
         await world.SubmitAsync("next", slots: 3);
         Assert.Equal([2], await PositionsAsync(world, "next"));
-        Task<WorkSnapshot> CancelAsync() => world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
+        Task<WorkSnapshot> CancelAsync() =>
+            world.Work("cancelled").CancelAsync(GrainCluster.Cancel);
 
         world.Cluster.Faults.Arm(1, after: false, "training-pool");
         await Assert.ThrowsAsync<UnavailableException>(CancelAsync);

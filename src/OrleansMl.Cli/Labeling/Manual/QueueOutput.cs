@@ -63,7 +63,9 @@ internal static class QueueOutput
                 $"note: {columns.Count} of {queue.Columns.Count} columns are shown. To get all columns, use --output or --json."
             );
         if (queue.Rows.Any(row => row.Images.Count > 0))
-            session.Line("note: To see the images, use the web console. To get their pixel values, use --json.");
+            session.Line(
+                "note: To see the images, use the web console. To get their pixel values, use --json."
+            );
         ManualLabelText.Notes(session, queue.Notes);
     }
 

@@ -6,7 +6,8 @@ namespace OrleansMl.Core.Federated.Simulation;
 /// <summary>The keys under <c>attack</c>.</summary>
 internal sealed record AttackContent : IConvertibleSection
 {
-    private const string Multiplies = "The factor by which a malicious device multiplies its update.";
+    private const string Multiplies =
+        "The factor by which a malicious device multiplies its update.";
     private const string FactorKey = "factor";
 
     [Key("The attack that malicious devices perform.")]

@@ -27,7 +27,11 @@ public sealed record SimulationPartition
     public double Concentration { get; init; } = 1;
 
     /// <summary>The dataset's column of <see cref="PartitionKind.Column"/>.</summary>
-    [Key("The column to partition by. Rows with the same value in this column go to the same device.", For = "column", Required = true)]
+    [Key(
+        "The column to partition by. Rows with the same value in this column go to the same device.",
+        For = "column",
+        Required = true
+    )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Column { get; init; }
 }

@@ -55,7 +55,8 @@ internal sealed class ShapSummary(
             {
                 Name = "shap_values",
                 Title = "SHAP values",
-                Description = $"In each row, the base value and the SHAP values add up to {Quantity}.",
+                Description =
+                    $"In each row, the base value and the SHAP values add up to {Quantity}.",
                 Columns = ["row_number", "explained_class", "base_value", .. sample.Names],
                 Rows = [.. rows.Select(ExportRow)],
             }

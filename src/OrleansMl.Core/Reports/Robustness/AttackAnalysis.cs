@@ -132,7 +132,10 @@ internal sealed class AttackAnalysis
         }
         catch (InvalidInputException error)
         {
-            _section.Skip(attack, $"the model rejects a row that the attack changed. {error.Message}");
+            _section.Skip(
+                attack,
+                $"the model rejects a row that the attack changed. {error.Message}"
+            );
         }
     }
 

@@ -55,7 +55,10 @@ internal sealed class CorruptionAnalysis(
             }
             catch (InvalidInputException error)
             {
-                section.Skip(corruption.Title, $"the model rejects rows with this corruption. {error.Message}");
+                section.Skip(
+                    corruption.Title,
+                    $"the model rejects rows with this corruption. {error.Message}"
+                );
             }
         }
 

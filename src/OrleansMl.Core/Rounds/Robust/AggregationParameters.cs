@@ -17,7 +17,10 @@ internal sealed record AggregationParameters
     )]
     public string Rule { get; init; } = RobustRules.Mean;
 
-    [Key("The fraction of extreme values to drop before averaging. For example, 0.1 drops the highest 10% and the lowest 10%.", For = TrimmedMean.Name)]
+    [Key(
+        "The fraction of extreme values to drop before averaging. For example, 0.1 drops the highest 10% and the lowest 10%.",
+        For = TrimmedMean.Name
+    )]
     [Range(0, 0.5, Below = true)]
     public double Share { get; init; } = 0.1;
 

@@ -81,7 +81,8 @@ public sealed class GeometricMedian : IRobustRule
     /// About 50 steps are usual, but a few nearly collinear updates can need tens of thousands. A step costs count² multiplications,
     /// so small rounds can afford a higher limit.
     /// </summary>
-    private static int GetMaxSteps(int count) => Math.Clamp(100_000_000 / count / count, 1_000, 100_000);
+    private static int GetMaxSteps(int count) =>
+        Math.Clamp(100_000_000 / count / count, 1_000, 100_000);
 
     private static double MiddleDistance(GramMatrix gram, int update)
     {

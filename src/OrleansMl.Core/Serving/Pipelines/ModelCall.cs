@@ -9,7 +9,8 @@ internal abstract record ModelCall : IHasDocumentPath
     protected const string ModelText = "The model.";
 
     /// <summary>Of its inputs.</summary>
-    protected const string InputsText = "Maps each input of the model to a pipeline input or to another step's output.";
+    protected const string InputsText =
+        "Maps each input of the model to a pipeline input or to another step's output.";
 
     /// <summary>What stands for inputs that aren't bound.</summary>
     protected const string Unbound = "the request input of the same name";

@@ -25,11 +25,17 @@ internal sealed record PipelineContent
     [Text("a value reference (step.output or inputs.name)", 500)]
     public required IReadOnlyDictionary<string, string> Outputs { get; init; }
 
-    [Key("The kind of prediction that the pipeline makes, such as classification.", Unset = "the models' task, if they agree")]
+    [Key(
+        "The kind of prediction that the pipeline makes, such as classification.",
+        Unset = "the models' task, if they agree"
+    )]
     [Words("classification", "binary", "regression", "unknown")]
     public string? Task { get; init; }
 
-    [Key("The class labels, in the order of the class indexes.", Unset = "the models' labels, if they agree")]
+    [Key(
+        "The class labels, in the order of the class indexes.",
+        Unset = "the models' labels, if they agree"
+    )]
     [Count(1, PipelineLimits.MaxValues)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string>? ClassLabels { get; init; }

@@ -39,7 +39,11 @@ internal sealed record PipelineStep : ModelCall
     [Text(Value, ValueLength)]
     public override IReadOnlyDictionary<string, string>? Inputs { get; init; }
 
-    [Key("The models of the cascade, in the order in which they are tried. Put the cheapest first and the most reliable last.", For = "cascade", Required = true)]
+    [Key(
+        "The models of the cascade, in the order in which they are tried. Put the cheapest first and the most reliable last.",
+        For = "cascade",
+        Required = true
+    )]
     [Count(2, PipelineLimits.MaxMembers)]
     public IReadOnlyList<PipelineStage> Stages { get; init; } = [];
 

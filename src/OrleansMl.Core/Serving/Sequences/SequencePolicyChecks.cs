@@ -18,7 +18,9 @@ public static class SequencePolicyChecks
         List<string> problems = [.. DeclaredRanges.PolicyProblems(section, "sequences")];
         var states = section.States ?? [];
         if (states.Count is 0 or > MostStates)
-            problems.Add($"sequences.states: expected 1 to {MostStates} states, got {states.Count}.");
+            problems.Add(
+                $"sequences.states: expected 1 to {MostStates} states, got {states.Count}."
+            );
         for (var i = 0; i < states.Count && i < MostStates; i++)
             problems.AddRange(Problems($"sequences.states[{i}]", states[i], section.MaxStateBytes));
         if (states.Select(state => state?.Input).Distinct().Count() != states.Count)

@@ -68,7 +68,12 @@ public static class SignificanceTests
                         + (second * second / (candidate.Count - 1))
                     );
         var t = Ratio(candidate.Mean - baseline.Mean, variance);
-        var margin = Math.Sqrt(variance) * SpecialFunctions.Quantile(at => SpecialFunctions.TwoSidedStudent(at, degrees), 1 - confidence);
+        var margin =
+            Math.Sqrt(variance)
+            * SpecialFunctions.Quantile(
+                at => SpecialFunctions.TwoSidedStudent(at, degrees),
+                1 - confidence
+            );
 
         return Compare(
             metric,

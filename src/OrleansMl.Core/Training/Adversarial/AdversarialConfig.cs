@@ -13,7 +13,9 @@ public sealed record AdversarialConfig
     public required double Epsilon { get; init; }
 
     /// <summary>The gradient steps of the attack on each batch.</summary>
-    [Key("The number of attack steps per batch. Each attack step costs a little less than a training step.")]
+    [Key(
+        "The number of attack steps per batch. Each attack step costs a little less than a training step."
+    )]
     [Range(1, 100)]
     public int Steps { get; init; } = 3;
 }

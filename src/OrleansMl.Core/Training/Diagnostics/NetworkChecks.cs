@@ -87,7 +87,8 @@ public static class NetworkChecks
         return new TrainingFinding
         {
             Code = TrainingFindingCodes.LearningRateTooHigh,
-            Message = "The learning rate is too high: a single update is large enough to overwrite the learned weights.",
+            Message =
+                "The learning rate is too high: a single update is large enough to overwrite the learned weights.",
             Figure = $"one update of {name} {size}{spike}",
             Advice =
                 $"Lower {Rate} from {trainer.Optimizer.LearningRate:G3} by a factor of 10 to 100.",
@@ -134,7 +135,8 @@ public static class NetworkChecks
             Message = $"The gradients vanish before they reach layer {weakest.Name}.",
             Figure =
                 $"median gradient norm {weakest.GradientNorm:G2} there and {strongest.GradientNorm:G2} at {strongest.Name}",
-            Advice = "Use fewer layers, switch the activation to relu or gelu, or set 'normalization: layer'.",
+            Advice =
+                "Use fewer layers, switch the activation to relu or gelu, or set 'normalization: layer'.",
         };
     }
 

@@ -53,7 +53,9 @@ public sealed class DistanceDetector
         FitInputs(plan, reference);
         if (_inputs.Count == 0)
         {
-            _problems.Add($"{DistancePlan.Unavailable}: none of the model's inputs can be used to measure the distance between rows.");
+            _problems.Add(
+                $"{DistancePlan.Unavailable}: none of the model's inputs can be used to measure the distance between rows."
+            );
             return;
         }
 

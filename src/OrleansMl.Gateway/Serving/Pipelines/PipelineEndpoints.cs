@@ -51,7 +51,10 @@ internal static class PipelineEndpoints
         pipelines
             .MapGet("/{pipeline}", GetAsync)
             .WithSummary("Show a pipeline's definition, inputs and outputs")
-            .TakesQuery("reference", "A version number, an alias or 'latest'; default: the version that is being served.");
+            .TakesQuery(
+                "reference",
+                "A version number, an alias or 'latest'; default: the version that is being served."
+            );
     }
 
     private static Task<CatalogPage> ListAsync(ICatalog catalog, HttpContext context) =>

@@ -121,7 +121,9 @@ internal sealed class NextRows(
         }
         catch (TimeoutException)
         {
-            notes.Add("The labeling functions are still running, so these rows were chosen without checking where the functions disagree.");
+            notes.Add(
+                "The labeling functions are still running, so these rows were chosen without checking where the functions disagree."
+            );
         }
         catch (Exception error) when (ranking.IsFaulted)
         {

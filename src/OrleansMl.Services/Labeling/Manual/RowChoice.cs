@@ -17,7 +17,8 @@ internal sealed class RowChoice(EntryLabels labels, string annotator, HashSet<in
     private const int ConflictPeriod = 5;
 
     private const string Conflict = "The labeling functions disagree.";
-    private const string Uncertain = "A classifier trained on the labels so far is uncertain about this row.";
+    private const string Uncertain =
+        "A classifier trained on the labels so far is uncertain about this row.";
     private const string Diverse = "This row is typical of a group of rows that has no labels yet.";
     private const string Random = "Drawn at random.";
 

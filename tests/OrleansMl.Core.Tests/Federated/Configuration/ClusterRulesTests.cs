@@ -29,7 +29,11 @@ public sealed class ClusterRulesTests
         "",
         "personal parameters cannot be combined"
     )]
-    [InlineData("clusters: 2", "strategy: {type: scaffold}", "scaffold combines updates differently")]
+    [InlineData(
+        "clusters: 2",
+        "strategy: {type: scaffold}",
+        "scaffold combines updates differently"
+    )]
     [InlineData("clusters: 2", "strategy: {type: fednova}", "fednova combines updates differently")]
     [InlineData("clusters: 2", "strategy: {type: qfedavg}", "qfedavg combines updates differently")]
     [InlineData("clusters: 2", "strategy: {type: fedbuff}", "fedbuff combines updates differently")]

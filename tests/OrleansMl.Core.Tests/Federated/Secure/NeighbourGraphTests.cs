@@ -13,24 +13,26 @@ public sealed class NeighbourGraphTests
 
     [Fact]
     public void Everybody_has_as_many_neighbours_and_is_theirs_too() =>
-        Graphs.Seeded().Sample(
-            (count, half, seed) =>
-            {
-                var degree = Math.Min(2 * half, count - 1);
-                var graph = new NeighbourGraph(Devices(count), degree, seed);
-                for (var i = 0; i < count; i++)
+        Graphs
+            .Seeded()
+            .Sample(
+                (count, half, seed) =>
                 {
-                    var neighbours = graph.Neighbours(i);
-                    Assert.Equal(degree, neighbours.Distinct().Count());
-                    Assert.DoesNotContain(i, neighbours);
-                    Assert.Equal(neighbours.Order(), neighbours);
-                    Assert.All(
-                        neighbours,
-                        j => Assert.Equal(i, graph.Neighbours(j)[graph.PlaceAmong(i, j)])
-                    );
+                    var degree = Math.Min(2 * half, count - 1);
+                    var graph = new NeighbourGraph(Devices(count), degree, seed);
+                    for (var i = 0; i < count; i++)
+                    {
+                        var neighbours = graph.Neighbours(i);
+                        Assert.Equal(degree, neighbours.Distinct().Count());
+                        Assert.DoesNotContain(i, neighbours);
+                        Assert.Equal(neighbours.Order(), neighbours);
+                        Assert.All(
+                            neighbours,
+                            j => Assert.Equal(i, graph.Neighbours(j)[graph.PlaceAmong(i, j)])
+                        );
+                    }
                 }
-            }
-        );
+            );
 
     [Fact]
     public void A_seed_gives_the_same_graph_and_another_gives_another()

@@ -8,7 +8,8 @@ public sealed class ShamirSharesTests
     [Fact]
     public void Any_threshold_of_shares_gives_the_secret_back_and_one_less_does_not() =>
         Gen.Select(Gen.Int[2, 40], Gen.Int[0, 39], Gen.Int)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (holders, more, seed) =>
                 {
                     var threshold = 2 + more % (holders - 1);

@@ -10,7 +10,8 @@ public sealed class SparseCodecTests
     [Fact]
     public void Top_k_sends_the_largest_magnitudes_as_they_are() =>
         Gen.Select(Gen.Int[1, 2_000], Gen.Double[0.001, 1], Gen.Int, Gen.Bool)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (elements, share, seed, ties) =>
                 {
                     var delta = EncodedUpdate.Values(elements, seed);

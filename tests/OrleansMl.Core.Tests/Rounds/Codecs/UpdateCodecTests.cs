@@ -15,7 +15,8 @@ public sealed class UpdateCodecTests
     [MemberData(nameof(Encodings))]
     public void What_is_sent_and_what_is_carried_on_are_the_whole_update(UpdateEncoding encoding) =>
         Gen.Select(EncodedUpdate.Layouts, Gen.Int, Gen.Double[0.001, 1])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (layout, seed, share) =>
                 {
                     var delta = EncodedUpdate.Values(layout.Elements, seed);
@@ -40,7 +41,8 @@ public sealed class UpdateCodecTests
     [MemberData(nameof(Encodings))]
     public void Any_window_is_that_part_of_the_whole(UpdateEncoding encoding) =>
         Gen.Select(EncodedUpdate.Layouts, Gen.Int, Gen.Double[0, 1], Gen.Double[0, 1])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (layout, seed, first, second) =>
                 {
                     var delta = EncodedUpdate.Values(layout.Elements, seed);

@@ -9,7 +9,8 @@ public sealed class WeightsDeltaTests
     [Fact]
     public void The_new_file_comes_out_byte_for_byte() =>
         Gen.Select(Gen.Int[0, 150_000], Gen.Int, Gen.Int[0, 3])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (elements, seed, metadata) =>
                 {
                     var before = Weights(elements, seed);
@@ -49,7 +50,8 @@ public sealed class WeightsDeltaTests
         var before = Weights(2_000, 1);
         var delta = Delta(before, Weights(2_000, 2));
         Gen.Select(Gen.Int[0, delta.Length - 1], Gen.Byte[1, 255], Gen.Bool)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (place, change, cut) =>
                 {
                     var damaged = cut ? delta[..place] : delta.ToArray();

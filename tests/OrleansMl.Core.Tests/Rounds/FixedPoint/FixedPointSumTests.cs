@@ -21,7 +21,8 @@ public sealed class FixedPointSumTests
     {
         using var workers = new RoundWorkers(3, "test");
         Gen.Select(Updates, Gen.Int[1, 4], Gen.Int)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (updates, leaves, seed) =>
                 {
                     var elements = updates[0].Values.Length;
@@ -52,18 +53,24 @@ public sealed class FixedPointSumTests
 
     [Fact]
     public void Vectors_give_the_bits_of_plain_code() =>
-        Updates.Seeded().Sample(
-            updates =>
-            {
-                using var sum = new FixedPointSum(updates[0].Values.Length);
-                sum.AddMany(0, Slices(updates), Bits);
-                var plain = new long[updates[0].Values.Length];
-                foreach (var (values, coefficient) in updates)
-                    FixedPointKernels.AddPlainly(plain, values, coefficient * Math.ScaleB(1, Bits));
-                Assert.Equal(plain, Read(sum));
-            },
-            iter: 300
-        );
+        Updates
+            .Seeded()
+            .Sample(
+                updates =>
+                {
+                    using var sum = new FixedPointSum(updates[0].Values.Length);
+                    sum.AddMany(0, Slices(updates), Bits);
+                    var plain = new long[updates[0].Values.Length];
+                    foreach (var (values, coefficient) in updates)
+                        FixedPointKernels.AddPlainly(
+                            plain,
+                            values,
+                            coefficient * Math.ScaleB(1, Bits)
+                        );
+                    Assert.Equal(plain, Read(sum));
+                },
+                iter: 300
+            );
 
     [Fact]
     public void Plain_code_rounds_each_contribution_half_to_even()
@@ -105,7 +112,8 @@ public sealed class FixedPointSumTests
     [Fact]
     public void The_scale_keeps_the_largest_sum_in_range() =>
         Gen.Select(Gen.Double[1e-3, 1e6], Gen.Double[1e-3, 1e3], Gen.Int[1, 100_000])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (coefficient, value, updates) =>
                 {
                     if (coefficient * value > 1e7)
@@ -140,7 +148,8 @@ public sealed class FixedPointSumTests
     [Fact]
     public void Scalars_sum_to_the_same_number_in_any_order() =>
         Gen.Select(Gen.Double[-1e9, 1e9].Array[1, 50], Gen.Int)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (values, seed) =>
                 {
                     var sum = values.Aggregate(Int128.Zero, (s, v) => s + ExactScalar.Of(v));

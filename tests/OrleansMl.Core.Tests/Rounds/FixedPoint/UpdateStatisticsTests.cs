@@ -13,7 +13,8 @@ public sealed class UpdateStatisticsTests
     public void Vectors_measure_what_plain_code_measures_to_the_last_bit() =>
         Gen.Float[-1e6f, 1e6f]
             .Array[0, 500]
-            .Seeded().Sample(values =>
+            .Seeded()
+            .Sample(values =>
             {
                 var figures = UpdateStatistics.Of(values);
                 Assert.Equal(UpdateStatistics.OfWindowPlainly(values), figures);

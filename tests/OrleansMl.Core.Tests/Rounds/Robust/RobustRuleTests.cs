@@ -39,7 +39,8 @@ public sealed class RobustRuleTests
     [Fact]
     public void The_geometric_median_has_the_smallest_sum_of_distances() =>
         Gen.Select(Gen.Int[3, 12], Gen.Int[2, 9], Gen.Int)
-            .Seeded().Sample(AssertSmallestSumOfDistances, iter: 30);
+            .Seeded()
+            .Sample(AssertSmallestSumOfDistances, iter: 30);
 
     [Fact]
     public void The_geometric_median_converges_when_a_thousand_steps_are_too_few() =>
@@ -62,7 +63,8 @@ public sealed class RobustRuleTests
     {
         var (rule, least) = Rule(name);
         Gen.Select(Gen.Int[least, 40], Gen.Int[1, 100], Gen.Int, Gen.Bool)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (count, elements, seed, awkward) =>
                 {
                     var updates = awkward
@@ -191,7 +193,8 @@ public sealed class RobustRuleTests
         Func<float[][], int, double[]> plain
     ) =>
         Gen.Select(Gen.Int[least, most], Gen.Int[1, 70], Gen.Int[1, 6], Gen.Int)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (count, elements, byzantine, seed) =>
                 {
                     var updates = SampleUpdates.Normal(count, elements, seed);

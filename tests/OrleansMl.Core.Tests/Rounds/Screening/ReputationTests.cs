@@ -8,7 +8,8 @@ public sealed class ReputationTests
     [Fact]
     public void As_many_refusals_within_30_days_as_allowed_bar_a_device_and_no_fewer() =>
         Gen.Select(Gen.Int[1, 10], Gen.Int[0, 29].Array[9])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (allowed, days) =>
                 {
                     // Kept as the database keeps it.

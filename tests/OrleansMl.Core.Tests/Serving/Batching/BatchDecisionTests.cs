@@ -18,7 +18,8 @@ public sealed class BatchDecisionTests
     public void A_size_is_in_the_class_that_its_largest_ends()
     {
         Gen.Int[1, int.MaxValue]
-            .Seeded().Sample(rows =>
+            .Seeded()
+            .Sample(rows =>
             {
                 var at = BatchSizes.ClassOf(rows);
                 return at >= 0
@@ -103,7 +104,8 @@ public sealed class BatchDecisionTests
     public void Two_that_always_want_to_run_get_the_same_time_whatever_their_runs_take()
     {
         Gen.Select(Gen.Int[1, 50], Gen.Int[1, 50])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (a, b) =>
                 {
                     var share = new FairShare<string>();
@@ -133,7 +135,8 @@ public sealed class BatchDecisionTests
     public void What_is_gathered_is_split_the_same_whatever_the_datatype()
     {
         Gen.Select(Gen.Int[1, 4].Array[1, 6], Gen.Bool)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (rows, texts) =>
                 {
                     var calls = rows.Select(

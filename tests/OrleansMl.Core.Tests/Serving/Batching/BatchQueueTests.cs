@@ -30,7 +30,8 @@ public sealed class BatchQueueTests
     public void No_call_is_lost_or_taken_twice_and_no_batch_mixes_groups_or_grows_past_the_maximum()
     {
         Gen.Select(Arrivals, Gen.Long[0, 100], Gen.Int[1, 8])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (items, now, maximum) =>
                 {
                     var wanted = items.Where(item => !item.Gone).ToHashSet();
@@ -64,7 +65,8 @@ public sealed class BatchQueueTests
     public void Calls_of_a_group_and_priority_keep_their_order_and_a_higher_priority_goes_first()
     {
         Gen.Select(Arrivals, Gen.Int[1, 8])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (items, maximum) =>
                 {
                     var queue = new BatchQueue<Item>();

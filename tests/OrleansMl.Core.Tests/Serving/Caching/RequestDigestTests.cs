@@ -40,7 +40,8 @@ public sealed class RequestDigestTests
     [Fact]
     public void Two_requests_have_one_digest_only_if_they_are_one_request() =>
         Gen.Select(Requests, Requests)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (one, other) =>
                     (Write(one) == Write(other))
                     == (RequestDigest.Of(one) == RequestDigest.Of(other)),

@@ -244,7 +244,8 @@ public sealed class ResponseCacheTests
     {
         var step = Gen.Select(Gen.Int[1, 3], Gen.Int[0, 12], Gen.Int[1, 40], Gen.Int[0, 30]);
         await Gen.Select(step.Array[1, 80], Gen.Long[1_000, 12_000])
-            .Seeded().SampleAsync(
+            .Seeded()
+            .SampleAsync(
                 async (calls, room) =>
                 {
                     using var world = new CacheWorld(room)

@@ -54,7 +54,8 @@ public sealed class AttributionTests
     public void Values_sum_to_what_all_add_and_a_player_that_adds_nothing_has_nothing()
     {
         Gen.Select(Gen.Int[1, 7], Gen.Int[1, 9], Gen.Long, Gen.Double[-5, 5].Array[64])
-            .Seeded().Sample(t =>
+            .Seeded()
+            .Sample(t =>
             {
                 var (players, orders, seed, table) = t;
                 // The last player is a dummy: the table does not look at it.

@@ -54,7 +54,8 @@ public sealed class PipelineRunTests
         // A row [a, id]: the stage that is sure of it is a; its answer tells stage and row.
         Gen.Int[1, 3]
             .Array[1, 40]
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 stages =>
                 {
                     var world = new PipelineWorld();

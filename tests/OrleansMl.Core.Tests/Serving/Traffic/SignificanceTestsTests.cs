@@ -25,7 +25,8 @@ public sealed class SignificanceTestsTests
     [Fact]
     public void Students_tail_has_its_closed_forms_of_one_and_two_degrees_and_the_normal_as_its_limit() =>
         Gen.Double[0.001, 20]
-            .Seeded().Sample(t =>
+            .Seeded()
+            .Sample(t =>
             {
                 Assert.Equal(
                     1 - (2 / Math.PI * Math.Atan(t)),
@@ -47,7 +48,8 @@ public sealed class SignificanceTestsTests
     [Fact]
     public void Quantiles_undo_tails() =>
         Gen.Double[1e-6, 0.99]
-            .Seeded().Sample(p =>
+            .Seeded()
+            .Sample(p =>
             {
                 var z = SpecialFunctions.Quantile(SpecialFunctions.TwoSidedNormal, p);
                 Assert.Equal(p, SpecialFunctions.TwoSidedNormal(z), 1e-9);
@@ -59,9 +61,21 @@ public sealed class SignificanceTestsTests
     [InlineData(0, 29, 5, 56, -0.0381, 0.1926)]
     [InlineData(0, 20, 0, 10, -0.1611, 0.2775)]
     [InlineData(0, 20, 10, 10, 0.6791, 1)]
-    public void The_interval_of_two_rates_stays_wide_when_a_rate_is_0_or_1(int baselineErrors, int baselineCount, int errors, int count, double low, double high)
+    public void The_interval_of_two_rates_stays_wide_when_a_rate_is_0_or_1(
+        int baselineErrors,
+        int baselineCount,
+        int errors,
+        int count,
+        double low,
+        double high
+    )
     {
-        var found = SignificanceTests.Proportions("error_rate", new(baselineCount, baselineErrors, baselineErrors), new(count, errors, errors), 0.95);
+        var found = SignificanceTests.Proportions(
+            "error_rate",
+            new(baselineCount, baselineErrors, baselineErrors),
+            new(count, errors, errors),
+            0.95
+        );
 
         Assert.Equal(low, found.Low, 1e-4);
         Assert.Equal(high, found.High, 1e-4);
@@ -166,7 +180,8 @@ public sealed class SignificanceTestsTests
     [Fact]
     public void The_binomial_tail_is_the_sum_of_its_terms() =>
         Gen.Select(Gen.Int[0, 60], Gen.Int[0, 60], Gen.Double[0, 1])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (one, other, probability) =>
                 {
                     var (successes, count) = (Math.Min(one, other), Math.Max(one, other));

@@ -21,7 +21,8 @@ public sealed class WeightedSplitTests
     public void Keys_and_draws_are_shared_out_by_weight() =>
         Gen.Double[0.05, 10]
             .Array[2, 6]
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 weights =>
                 {
                     var split = Split(weights);
@@ -50,7 +51,8 @@ public sealed class WeightedSplitTests
     [Fact]
     public void A_grown_weight_moves_calls_to_it_alone_and_no_more_than_it_gains() =>
         Gen.Select(Gen.Double[0.1, 5], Gen.Double[0.1, 5], Gen.Double[0.1, 5], Gen.Double[0.1, 5])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (a, b, c, more) =>
                 {
                     var before = Split([a, b, c]);

@@ -51,7 +51,8 @@ public sealed class TrainingPlannerPropertyTests
     [Fact]
     public void Layers_fit_each_other_for_any_image_encoder_and_combiner() =>
         Gen.Select(ImageEncoder, Dense, Gen.Int[1, 40], Gen.Int[1, 40], Gen.Bool)
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (encoder, combiner, height, width, color) =>
                 {
                     var config = TrainingConfigParser.Parse(
@@ -80,7 +81,10 @@ public sealed class TrainingPlannerPropertyTests
                     if (TrainingPlanner.TryPlan(config, data, out var plan, out var errors))
                         ShapeWalk.Check(plan!.Model);
                     else
-                        Assert.All(errors, e => Assert.Contains("too small for a pooling window", e.Message));
+                        Assert.All(
+                            errors,
+                            e => Assert.Contains("too small for a pooling window", e.Message)
+                        );
                 },
                 iter: 500
             );

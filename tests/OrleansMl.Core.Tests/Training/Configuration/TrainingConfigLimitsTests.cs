@@ -102,7 +102,8 @@ public sealed class TrainingConfigLimitsTests
                     Gen.Int[0, 2]
                 ).Array[1, 6]
             )
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (original, edits) =>
                 {
                     var text = new StringBuilder(original);

@@ -15,32 +15,34 @@ public sealed class MetricPropertyTests
 
     [Fact]
     public void Roc_auc_is_the_share_of_pairs_in_order() =>
-        Rows.Seeded().Sample(rows =>
-        {
-            var pairs =
-                from positive in rows.Where(r => r.Positive)
-                from negative in rows.Where(r => !r.Positive)
-                select positive.Score > negative.Score ? 1.0
-                : positive.Score == negative.Score ? 0.5
-                : 0;
-            var expected = pairs.Any() ? pairs.Average() : (double?)null;
+        Rows.Seeded()
+            .Sample(rows =>
+            {
+                var pairs =
+                    from positive in rows.Where(r => r.Positive)
+                    from negative in rows.Where(r => !r.Positive)
+                    select positive.Score > negative.Score ? 1.0
+                    : positive.Score == negative.Score ? 0.5
+                    : 0;
+                var expected = pairs.Any() ? pairs.Average() : (double?)null;
 
-            var area = RocAuc.Compute(
-                rows.Select(r => r.Score).ToArray(),
-                rows.Select(r => r.Positive).ToArray()
-            );
+                var area = RocAuc.Compute(
+                    rows.Select(r => r.Score).ToArray(),
+                    rows.Select(r => r.Positive).ToArray()
+                );
 
-            if (expected is null)
-                Assert.Null(area);
-            else
-                Assert.Equal(expected.Value, area!.Value, Tolerance);
-        });
+                if (expected is null)
+                    Assert.Null(area);
+                else
+                    Assert.Equal(expected.Value, area!.Value, Tolerance);
+            });
 
     [Fact]
     public void Class_metrics_follow_their_definitions() =>
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 3])
             .Array[1, 60]
-            .Seeded().Sample(rows =>
+            .Seeded()
+            .Sample(rows =>
             {
                 var metrics = new CategoryMetrics(4);
                 foreach (var (target, predicted) in rows)
@@ -76,7 +78,8 @@ public sealed class MetricPropertyTests
     public void Regression_metrics_follow_their_definitions_far_from_zero_too() =>
         Gen.Select(Gen.Int[-50, 50], Gen.Int[-50, 50])
             .Array[1, 60]
-            .Seeded().Sample(rows =>
+            .Seeded()
+            .Sample(rows =>
             {
                 // Far from zero, where Σy² − n·mean² would lose every digit.
                 var targets = rows.Select(r => 1_000_000f + r.Item1).ToArray();
@@ -104,7 +107,8 @@ public sealed class MetricPropertyTests
     [Fact]
     public void How_rows_are_batched_changes_nothing() =>
         Gen.Select(Rows.Where(r => r.Length > 0), Gen.Int[1, 7])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (rows, size) =>
                 {
                     var whole = new BinaryMetrics();

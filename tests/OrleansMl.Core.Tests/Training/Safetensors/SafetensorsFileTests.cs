@@ -22,7 +22,8 @@ public sealed class SafetensorsFileTests : IDisposable
             Gen.Int
         );
         Gen.Select(tensor.Array[0, 6], Gen.Dictionary(Gen.String, Gen.String)[0, 4])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (tensors, metadata) =>
                 {
                     var file = new SafetensorsFile(

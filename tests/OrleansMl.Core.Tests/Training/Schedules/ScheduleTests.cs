@@ -10,7 +10,8 @@ public sealed class ScheduleTests
     [Fact]
     public void An_epoch_visits_every_row_once_and_the_same_way_each_time() =>
         Gen.Select(Gen.Long, Gen.Int[1, 1000], Gen.Int[0, 500])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (seed, epoch, rows) =>
                 {
                     var order = new int[rows];
@@ -63,7 +64,8 @@ public sealed class ScheduleTests
     [Fact]
     public void Bounded_numbers_stay_below_their_bound() =>
         Gen.Select(Gen.ULong, Gen.Long[1, long.MaxValue])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (seed, bound) =>
                 {
                     var random = new SplitMix64(seed);
@@ -91,7 +93,8 @@ public sealed class ScheduleTests
     [Fact]
     public void The_steps_of_an_epoch_cover_its_rows_without_overlap() =>
         Gen.Select(Gen.Int[1, 300], Gen.Int[1, 64])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (rows, batch) =>
                 {
                     var length = new TrainingLength(
@@ -160,7 +163,8 @@ public sealed class ScheduleTests
     [Fact]
     public void Rates_are_never_negative_nor_above_the_peak() =>
         Gen.Select(Gen.Enum<ScheduleKind>(), Gen.Long[0, 200], Gen.Long[0, 99], Gen.Double[0, 1])
-            .Seeded().Sample(
+            .Seeded()
+            .Sample(
                 (kind, warmup, step, share) =>
                     LearningRateSchedule.At(
                         new LearningRateScheduleConfig

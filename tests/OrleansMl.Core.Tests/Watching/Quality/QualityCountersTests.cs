@@ -104,7 +104,8 @@ public sealed class QualityCountersTests
     public void Intervals_hold_their_measures_and_sums_do_not_depend_on_the_parts() =>
         Gen.Select(Gen.Double[0.01, 0.99], Gen.Bool)
             .Array[1, 60]
-            .Seeded().Sample(rows =>
+            .Seeded()
+            .Sample(rows =>
             {
                 var tallies = rows.Select(row =>
                         QualityCounters.Of(

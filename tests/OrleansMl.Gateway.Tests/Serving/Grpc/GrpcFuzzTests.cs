@@ -87,26 +87,28 @@ public sealed class GrpcFuzzTests(GatewayCluster cluster)
             }
         );
 
-        await request.Seeded().SampleAsync(
-            async made =>
-            {
-                try
+        await request
+            .Seeded()
+            .SampleAsync(
+                async made =>
                 {
-                    await world.Client.ModelInferAsync(made, cancellationToken: Token);
-                }
-                catch (RpcException error)
-                {
-                    Assert.True(
-                        error.StatusCode
-                            is StatusCode.InvalidArgument
-                                or StatusCode.NotFound
-                                or StatusCode.Unimplemented,
-                        $"{error.StatusCode}: {error.Status.Detail}: {made}"
-                    );
-                }
-            },
-            iter: 2_000,
-            threads: 1
-        );
+                    try
+                    {
+                        await world.Client.ModelInferAsync(made, cancellationToken: Token);
+                    }
+                    catch (RpcException error)
+                    {
+                        Assert.True(
+                            error.StatusCode
+                                is StatusCode.InvalidArgument
+                                    or StatusCode.NotFound
+                                    or StatusCode.Unimplemented,
+                            $"{error.StatusCode}: {error.Status.Detail}: {made}"
+                        );
+                    }
+                },
+                iter: 2_000,
+                threads: 1
+            );
     }
 }

@@ -343,7 +343,8 @@ public sealed class VersionBatcherTests : IDisposable
     public async Task Random_arrivals_are_each_answered_once_with_their_own_rows()
     {
         await Gen.Select(Gen.Int[1, 4].Array[1, 40], Gen.Int[1, 8], Gen.Int[1, 3], Gen.Bool)
-            .Seeded().SampleAsync(
+            .Seeded()
+            .SampleAsync(
                 async (rows, maximum, instances, inline) =>
                 {
                     var session = new ScriptedSession { InlineVolume = inline ? 2 : null };

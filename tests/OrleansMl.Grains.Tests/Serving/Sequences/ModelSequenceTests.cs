@@ -195,7 +195,8 @@ public sealed class ModelSequenceTests(SharedSequences shared) : IClassFixture<S
         // What: 0 a call, 1 a repeat of the last one, 2 the activation ends, 3 the end, 4 a start.
         var step = Gen.Select(Gen.Int[0, 6], Gen.Int[-5, 5], Gen.Int[0, 1]);
         await step.Array[1, 20]
-            .Seeded().SampleAsync(
+            .Seeded()
+            .SampleAsync(
                 async steps =>
                 {
                     var name = $"p{Interlocked.Increment(ref sequence)}";

@@ -20,7 +20,9 @@ public sealed record NumberPreprocessing : PreprocessingConfig
     public override MissingValueKind Missing { get; init; } = MissingValueKind.Mean;
 
     /// <summary>The raw value for <see cref="MissingValueKind.Constant"/>.</summary>
-    [Key("The number that replaces missing values when 'missing' is set to 'constant'. Give it in the column's original unit.")]
+    [Key(
+        "The number that replaces missing values when 'missing' is set to 'constant'. Give it in the column's original unit."
+    )]
     [Range(-1e15, 1e15)]
     public double Fill { get; init; }
 }
