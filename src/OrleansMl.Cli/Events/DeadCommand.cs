@@ -19,7 +19,7 @@ internal static class DeadCommand
         var discard = command.Option<bool>("--discard", "Discard the dead letters.");
         var letter = command.Option<string[]>(
             "--letter ID",
-            "The ID of a dead letter to select, written as PARTITION-POSITION, for example 3-1041. Default: all."
+            "The ID of a dead letter to retry or discard, written as PARTITION-POSITION, for example 3-1041. Default: all."
         );
         letter.AllowMultipleArgumentsPerToken = true;
         command.Examples(
@@ -37,6 +37,9 @@ internal static class DeadCommand
             var ids = session.Get(letter) ?? [];
             if (!session.Get(retry) && !session.Get(discard))
             {
+                if (ids.Length > 0)
+                    session.Note("note: --letter is ignored without --retry or --discard.");
+
                 var letters = await client.DeadAsync(cancellationToken: session.Stopping);
                 session.Result(letters, () => Table(session, letters));
                 return ExitCodes.Done;

@@ -26,7 +26,10 @@ internal sealed class XmlDocs
     public string Summary(MemberInfo member)
     {
         if (_members.TryGetValue(Id(member), out var docs))
-            return Text(docs.Element("summary"));
+            return docs.Element("inheritdoc")?.Attribute("cref") is { } source
+                ? $"See `{LastName(source.Value)}`."
+                : Text(docs.Element("summary"));
+
         // The properties of a record's header are described as its parameters.
         return
             member is PropertyInfo { DeclaringType: { } record }
@@ -90,7 +93,7 @@ internal sealed class XmlDocs
         // A member is told with its type, a type alone.
         return path.StartsWith("T:", StringComparison.Ordinal) || parts.Length < 2
             ? parts[^1].Split('`')[0]
-            : $"{parts[^2]}.{parts[^1]}".Replace("#ctor", "new", StringComparison.Ordinal);
+            : $"{parts[^2].Split('`')[0]}.{parts[^1].Split('`')[0]}".Replace("#ctor", "new", StringComparison.Ordinal);
     }
 
     private static string Id(MemberInfo member) =>
