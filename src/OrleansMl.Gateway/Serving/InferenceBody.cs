@@ -137,7 +137,7 @@ internal static class InferenceBody
             catch (Exception e) when (e is InvalidDataException or IOException)
             {
                 throw new OrleansMl.Contracts.InvalidInputException(
-                    $"The body is not valid {coding.Name} data, although its Content-Encoding header declares that encoding.",
+                    $"The body is not valid {coding.Name} data. Check that the Content-Encoding header matches the body.",
                     e
                 );
             }

@@ -17,7 +17,7 @@ namespace OrleansMl.Gateway.Serving;
 internal static class PredictEndpoints
 {
     private const string TargetHelp =
-        "The ground-truth column. If an imported model takes its input columns by position, this column is not passed to the model.";
+        "The ground-truth column. Some imported models read their input columns by position instead of by name. Specifying this column keeps it out of their input.";
 
     private const string UnmonitoredHelp =
         "If true, this request's rows are left out of monitoring and the payload log. This works only if the caller has the 'train' permission.";
@@ -127,7 +127,7 @@ internal static class PredictEndpoints
         route
             .TakesQuery("dataset", "The dataset's name.", isRequired: true)
             .TakesQuery("version", "The dataset's version; default latest.")
-            .TakesQuery("split", "train, validation or test; default: all rows.")
+            .TakesQuery("split", "The dataset split to use: train, validation or test; default: all rows.")
             .TakesQuery("target", TargetHelp)
             .TakesQuery("unmonitored", UnmonitoredHelp)
             .TakesQuery("explain", ExplainHelp)

@@ -88,7 +88,7 @@ internal static class RawInferenceRequest
         return known == elements
             ? shape
             : throw Invalid(
-                $"input '{input.Name}': the body has {elements} {input.Datatype} elements, which does not match one row of shape [{string.Join(", ", input.Shape)}]."
+                $"input '{input.Name}': the body has {elements} {input.Datatype} elements, which is the wrong number for one row of shape [{string.Join(", ", input.Shape)}]."
             );
     }
 

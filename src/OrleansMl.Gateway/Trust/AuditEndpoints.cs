@@ -29,7 +29,7 @@ internal static class AuditEndpoints
             .TakesQuery("actor", "Only actions by this caller.")
             .TakesQuery("action", "Only this action, such as model.alias.move.")
             .TakesQuery("subject", "Only actions on this subject, such as model/fashion.")
-            .TakesQuery("request", "Only actions of the request with this ID.")
+            .TakesQuery("request", "Only records with this request ID.")
             .TakesQuery("outcome", "Only records with this outcome, such as done or failed.")
             .TakesQuery("from", "Only records at or after this time (ISO 8601).")
             .TakesQuery("to", "Only records before this time (ISO 8601).")
@@ -118,7 +118,7 @@ internal static class AuditEndpoints
             long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             && id > 0
             ? id
-            : throw RequestException.Invalid($"before: expected the id of a record, got '{text}'.");
+            : throw RequestException.Invalid($"before: expected the id of an audit record, got '{text}'.");
     }
 
     private static AuditOutcome? Outcome(HttpRequest request)

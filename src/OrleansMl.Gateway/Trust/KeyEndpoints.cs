@@ -81,7 +81,7 @@ internal static class KeyEndpoints
         var projects = context.RequestServices.GetRequiredService<IProjects>();
         if (!caller.Has(Permission.Administer, projects.OwnerOf(request.Name)))
             throw RequestException.InsufficientScope(
-                $"'{caller.Name}' is not allowed to create a key named '{request.Name}'. The key's name must belong to a project that you administer: use '{projects.Qualify(caller.ProjectsWith(Permission.Administer).First(), request.Name)}'."
+                $"'{caller.Name}' is not allowed to create a key named '{request.Name}'. The name must start with the prefix of a project that you administer: use '{projects.Qualify(caller.ProjectsWith(Permission.Administer).First(), request.Name)}'."
             );
     }
 

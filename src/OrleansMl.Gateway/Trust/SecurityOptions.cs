@@ -14,9 +14,9 @@ public sealed class SecurityOptions : ICheckedOptions
 
     /// <summary>
     /// SHA-256 digests of the accepted API keys, 64 hexadecimal digits each. The API keys themselves are never stored in the configuration.
-    /// To name the caller in change histories, put a name before the digest (<c>ci:9f86…</c>). To give the key roles, append them to the
-    /// digest (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. If neither API keys nor
-    /// <c>Security:Jwt:Issuers</c> are configured, the silo accepts only calls from the same machine (loopback). In that case, the silo
+    /// You can put a name before the digest (<c>ci:9f86…</c>). Changes made with the key are then recorded under that name. To give the key
+    /// roles, append them to the digest (<c>ci:9f86…+shop:trainer</c>). A key without roles is a cluster administrator. If neither API keys
+    /// nor <c>Security:Jwt:Issuers</c> are configured, the silo accepts only calls from the same machine (loopback). In that case, the silo
     /// must listen on a loopback address, or it fails to start.
     /// </summary>
     /// <value>The default is none.</value>

@@ -1,6 +1,9 @@
 namespace OrleansMl.Gateway.Trust;
 
-/// <summary>TLS of the HTTP port: version 1.2 or later, HTTP/1.1 and HTTP/2 on one port. Changed files are read again before the next handshake. Section <c>Security:Tls</c>.</summary>
+/// <summary>
+/// TLS settings for the HTTP port. The port requires TLS 1.2 or later, and serves both HTTP/1.1 and HTTP/2. If the certificate files
+/// change, they are reloaded before the next handshake. Section <c>Security:Tls</c>.
+/// </summary>
 public sealed class TlsOptions
 {
     /// <summary>

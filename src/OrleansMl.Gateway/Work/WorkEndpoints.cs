@@ -55,7 +55,7 @@ internal static class WorkEndpoints
             )
             .TakesQuery(
                 "accelerator",
-                "Reserves a compute slot (a training device) of this type for the task: auto, cpu or cuda. By default, the task takes no compute slot and runs on any silo that has capacity for this kind of task."
+                "Reserves a compute slot (a training device) of this type for the task: auto, cpu or cuda. By default, no slot is reserved, and the task runs on any silo that has capacity for it."
             )
             .TakesQuery(
                 "again",

@@ -33,9 +33,9 @@ public sealed class DatasetOptions
     public int MaxManifestBytes { get; set; } = 2 << 20;
 
     /// <summary>
-    /// Maximum number of chunks in a dataset import that a .NET client uploads through Orleans instead of HTTP. The chunks of all files in
-    /// the import count towards the limit. A chunk has at most 2 MiB and adds about 140 bytes to the stored record of the import task.
-    /// Default 4,096, which allows 8 GiB.
+    /// Maximum number of uploaded chunks per dataset import. The limit applies to .NET clients that upload through Orleans instead of HTTP.
+    /// The chunks of all files in the import count towards the limit. A chunk has at most 2 MiB and adds about 140 bytes to the stored
+    /// record of the import task. Default 4,096, which allows 8 GiB.
     /// </summary>
     [Range(1, 8_192)]
     public int MaxImportChunks { get; set; } = 4_096;

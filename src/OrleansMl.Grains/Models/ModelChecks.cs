@@ -111,7 +111,7 @@ internal static class ModelChecks
                 )
             )
                 throw new InvalidInputException(
-                    $"model '{name}': {kind} '{tensor.Name}' of datatype {tensor.Datatype} cannot allow missing values. Missing values are only supported for inputs of datatype FP16, BF16, FP32, FP64, INT64 or BYTES."
+                    $"model '{name}': {kind} '{tensor.Name}' of datatype {tensor.Datatype} cannot be marked as accepting missing values. Missing values are only supported for inputs of datatype FP16, BF16, FP32, FP64, INT64 or BYTES."
                 );
             foreach (var dimension in tensor.Shape)
             {

@@ -5,7 +5,8 @@ using OrleansMl.Services.Serving;
 namespace OrleansMl.Grains.Schedules;
 
 /// <summary>
-/// Limits for schedules, which start jobs at set times: how many there may be, how often they may fire and how much history they keep.
+/// Schedules start jobs at set times. These options limit how many schedules there may be, how often they may fire and how much history
+/// they keep.
 /// </summary>
 public sealed class ScheduleOptions
 {

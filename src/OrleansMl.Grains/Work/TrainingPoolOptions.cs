@@ -4,8 +4,8 @@ using OrleansMl.Grains.Training;
 namespace OrleansMl.Grains.Work;
 
 /// <summary>
-/// How the cluster queues training runs and other tasks, and assigns them to compute slots. A task holds its slot under a lease, which
-/// expires unless the silo that owns the slot keeps renewing it.
+/// How the cluster queues training runs and other tasks, and assigns them to compute slots. Each running task has a lease on its slot. The
+/// silo must keep renewing the lease, or the task loses the slot.
 /// </summary>
 public sealed class TrainingPoolOptions
 {
@@ -27,8 +27,8 @@ public sealed class TrainingPoolOptions
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Grace period during which a newly assigned task keeps its compute slot, even if the silo reports the slot as idle. The grace period
-    /// is needed because a silo may report a slot as idle just before the task starts. Default 8 s.
+    /// Time allowed for a newly assigned task to start on its compute slot. During this time, the task keeps the slot even if the silo
+    /// still reports it as idle. Default 8 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan IdleGrace { get; set; } = TimeSpan.FromSeconds(8);

@@ -103,7 +103,7 @@ public sealed class PromoteWork(
             && compared.Against?.Version != there
         )
             throw new ConflictException(
-                $"The alias '{ask.Alias}' was set, moved or removed while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
+                $"The alias '{ask.Alias}' changed while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
             );
         if (ask.Canary is { } canary && there is not null)
             return await rollout.RunAsync(work, found, canary, stop);

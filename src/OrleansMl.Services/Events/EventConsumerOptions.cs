@@ -13,14 +13,14 @@ public sealed class EventConsumerOptions : ICheckedOptions
     public const string Section = "OrleansMl:Events";
 
     /// <summary>
-    /// Interval at which a silo renews its leases on topic partitions, and at which partitions are rebalanced among silos. Default 2 s.
+    /// How often a silo renews its leases on topic partitions. Partitions are rebalanced among the silos at the same interval. Default 2 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan RenewPeriod { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Time after which a silo loses its partitions unless it renews their leases. If a silo is killed, the events in its partitions wait
-    /// until its leases expire. Default 10 s.
+    /// How long a silo's lease on a topic partition lasts without renewal. If the silo is killed, no other silo can process the partition's
+    /// events until the lease expires. Default 10 s.
     /// </summary>
     [Range(0, 3_600)]
     public TimeSpan LeaseExpiry { get; set; } = TimeSpan.FromSeconds(10);

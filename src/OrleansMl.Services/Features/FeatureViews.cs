@@ -71,7 +71,7 @@ public sealed class FeatureViews(
         IReadOnlyList<string> keys = ask.Keys.Count > 0 ? ask.Keys : view.Keys;
         if (keys.Count != view.Keys.Count)
             throw new InvalidInputException(
-                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join specifies these key columns: {string.Join(", ", keys)}. The join needs exactly one column per key of the view."
+                $"The view {view.Id} has {(view.Keys.Count == 0 ? "no keys" : $"the keys {string.Join(", ", view.Keys)}")}, but the join specifies these key columns: {string.Join(", ", keys)}. Specify exactly one column for each of the view's keys."
             );
         foreach (var key in keys)
         {

@@ -103,7 +103,7 @@ public sealed class TopicTables(
             return latest is not null
                 ? false
                 : throw new InvalidInputException(
-                    $"Topic '{topic}' has no events yet, so its columns cannot be inferred. Publish an event first, or specify a dataset with the same columns as the future events."
+                    $"Topic '{topic}' has no events yet, so its columns cannot be inferred. Publish an event first, or specify a dataset to take the columns from."
                 );
         using var parsed = new ParsedEvents(read);
         var schema = latest is null

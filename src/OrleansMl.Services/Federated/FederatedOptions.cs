@@ -15,7 +15,7 @@ public sealed class FederatedOptions : ICheckedOptions
     public const string Section = "OrleansMl:Federated";
 
     /// <summary>
-    /// Maximum size in bytes of a device's model update that is stored directly in the database. A larger update is stored as a file in the
+    /// Model updates of up to this many bytes are stored directly in the database. A larger update is stored as a file in the
     /// artifact store. Default 64 KiB.
     /// </summary>
     [Range(0, 16 << 20)]
@@ -50,8 +50,8 @@ public sealed class FederatedOptions : ICheckedOptions
     public TimeSpan CommitTimeout { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// Number of recent rounds for which the database keeps a record of every accepted update. The record lets a device that resends an
-    /// update receive the same response as the first time. Default 10.
+    /// The database remembers the accepted updates of this many recent rounds. If a device resends one of those updates, it gets the
+    /// original response. Default 10.
     /// </summary>
     [Range(1, 10_000)]
     public int KeepRounds { get; set; } = 10;
@@ -91,9 +91,9 @@ public sealed class FederatedOptions : ICheckedOptions
 
     /// <summary>
     /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies device identities. It is used by jobs that set
-    /// <c>secure.mode: active</c>. If the key is set, silos verify each device's signature on arrival and reject invalid ones. Without this
-    /// check, one invalid signature can reach the other devices and make them abort the round. By default, silos do not verify the
-    /// signatures, and only the devices do.
+    /// <c>secure.mode: active</c>. If the key is set, silos verify the signatures that devices send, and reject invalid ones. Without this
+    /// check, one invalid signature can reach the other devices and make them abort the round. By default, only the devices verify the
+    /// signatures.
     /// </summary>
     public string DeviceAuthority { get; set; } = "";
 

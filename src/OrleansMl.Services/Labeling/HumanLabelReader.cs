@@ -64,7 +64,7 @@ public sealed class HumanLabelReader(LabelingRowReader reader, IManualLabels sto
             );
         if (replaced > 0)
             notes.Add(
-                $"Rows whose manual label overrides a different label in the column '{resolved.Labeling.KnownLabels}': {replaced:N0}."
+                $"Rows whose manual label differs from the column '{resolved.Labeling.KnownLabels}': {replaced:N0}. The manual labels take precedence."
             );
 
         return notes;

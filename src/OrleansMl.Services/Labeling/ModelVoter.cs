@@ -128,7 +128,7 @@ internal sealed class ModelVoter(
     private InvalidInputException Unusable(PredictedValue prediction) =>
         new(
             prediction.Label is null
-                ? $"Model {model} returns a score, not a class. Set 'vote' to the class to assign, and 'threshold' to the minimum score for that class."
+                ? $"Model {model} returns a score, not a class. Set 'vote' to a class and 'threshold' to a minimum score. Rows that reach this score get a vote for that class."
                 : $"Model {model} returns no probabilities. Remove 'threshold'."
         );
 }

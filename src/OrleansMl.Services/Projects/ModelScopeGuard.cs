@@ -65,7 +65,7 @@ public sealed class ModelScopeGuard(Derivations derivations, IProjects projects)
             projects.OwnerOf(model) == projects.OwnerOf(use.Name)
                 ? $"model '{model}'"
                 : "a model of another project";
-        return $"'{caller.Name}' is limited to the models {caller.Models}. The caller cannot change {use}, which is an input to {subject}. Save your data under another name, or ask an administrator for an API key with access to that model.";
+        return $"'{caller.Name}' is limited to the models {caller.Models}. The caller cannot change {use}, because {subject} depends on it. Save your data under another name, or ask an administrator for an API key with access to that model.";
     }
 
     /// <summary>Follows the lineage of all versions downstream, through feature views and derived datasets.</summary>

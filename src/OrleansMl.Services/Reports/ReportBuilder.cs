@@ -141,7 +141,7 @@ internal sealed partial class ReportBuilder(
         return new ReportContext
         {
             Version = version,
-            Model = new NoModel("The report has no rows to predict."),
+            Model = new NoModel("There are no rows to evaluate for this report."),
             Options = request,
             Run = run,
             Curves = run is null
@@ -221,7 +221,7 @@ internal sealed partial class ReportBuilder(
                 writer.AddFinding(
                     FindingSeverity.Warning,
                     "section_failed",
-                    $"The {name} section failed, so it may have missed problems.",
+                    $"The {name} section failed, so the report may have missed problems.",
                     error.Message,
                     "Request the report again with --again; the silo's log has the details."
                 );

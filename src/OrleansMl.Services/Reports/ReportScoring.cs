@@ -136,7 +136,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             general.AddFinding(
                 FindingSeverity.Warning,
                 "unknown_labels",
-                $"Some rows count as errors because their label is not one of the model's classes: {Quote(reader.Classes.Skip(reader.ModelClassCount))}.",
+                $"Some rows count as misclassified because their label is not one of the model's classes: {Quote(reader.Classes.Skip(reader.ModelClassCount))}.",
                 $"{unknown:N0} of {rows.Count:N0} rows",
                 "Correct these labels, or train the model with these classes."
             );

@@ -2,7 +2,9 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Services.Scoring;
 
-/// <summary>Limits for batch scoring jobs, which compute predictions in the background, and how long their results are kept.</summary>
+/// <summary>
+/// Batch scoring jobs compute predictions in the background. These options limit the jobs and set how long their results are kept.
+/// </summary>
 public sealed class ScoringOptions
 {
     /// <summary>The configuration's section.</summary>
@@ -15,7 +17,7 @@ public sealed class ScoringOptions
     [Range(0, 256)]
     public int Slots { get; set; } = 1;
 
-    /// <summary>Rows per model call. A larger value makes fewer, longer calls, which delay online requests. Default 256.</summary>
+    /// <summary>Rows per model call. Larger batches need fewer calls, but make online requests wait longer. Default 256.</summary>
     [Range(1, 65_536)]
     public int BatchRows { get; set; } = 256;
 

@@ -28,8 +28,8 @@ public sealed class PredictorOptions : ICheckedOptions
     public long MaxSessionBytes { get; set; } = 4L << 30;
 
     /// <summary>
-    /// Factor by which the size of a model version's ONNX file is multiplied to estimate its memory use. The factor accounts for the
-    /// second, CPU-optimized copy of the weights that a loaded model keeps. Default 2.
+    /// Estimated memory use of a loaded model, as a multiple of its ONNX file size. Default 2, because a loaded model keeps a second copy
+    /// of its weights, optimized for the CPU.
     /// </summary>
     [Range(1, 100)]
     public double MemoryFactor { get; set; } = 2;
@@ -47,8 +47,8 @@ public sealed class PredictorOptions : ICheckedOptions
 
     /// <summary>
     /// Number of pending prediction calls at which a silo counts as busy. When all silos that serve a model version are busy, an additional
-    /// silo loads the version. The number of pending calls is an estimate. Before silo A forwards a call to silo B, it adds up B's last
-    /// reported queue length and the calls that A is still waiting for B to finish. Default 32.
+    /// silo loads the version. Silos estimate each other's pending calls. For example, suppose that silo B last reported 20 queued calls,
+    /// and silo A is waiting for 5 responses from B. Silo A then assumes that B has 25 pending calls. Default 32.
     /// </summary>
     [Range(1, 1_000_000)]
     public int CallsPerReplica { get; set; } = 32;
@@ -68,12 +68,13 @@ public sealed class PredictorOptions : ICheckedOptions
     public TimeSpan FetchTimeout { get; set; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Delay before a failed load is retried. The delay doubles with each failure, up to <c>MaxRetryDelay</c>. Default 1 s.
+    /// How long to wait before trying again when a model version fails to load. The delay doubles with each failure, up to
+    /// <c>MaxRetryDelay</c>. Default 1 s.
     /// </summary>
     [Range(0.1, 3_600)]
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Maximum delay before a failed load is retried. Default 1 min.</summary>
+    /// <summary>Maximum delay between attempts to load a model version. Default 1 min.</summary>
     [Range(0, 3_600)]
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromMinutes(1);
 

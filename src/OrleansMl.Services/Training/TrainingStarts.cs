@@ -63,7 +63,7 @@ public sealed class TrainingStarts(
             plan =
                 await PlanAgainAsync(version, cancellationToken)
                 ?? throw new InvalidInputException(
-                    $"The network architecture of {id} cannot be reconstructed: doing so requires the model's training dataset {version.Lineage.Dataset}, which no longer exists. Start from a later model version."
+                    $"The network architecture of {id} cannot be reconstructed, because the model's training dataset {version.Lineage.Dataset} no longer exists. Start from a later model version."
                 );
             onnx = await StoreAsync(lease.Path, plan, cancellationToken);
         }

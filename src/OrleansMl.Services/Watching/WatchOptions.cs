@@ -23,8 +23,8 @@ public sealed class WatchOptions
     public long QueuedBytes { get; set; } = 64L << 20;
 
     /// <summary>
-    /// Interval at which queued calls are analyzed. Calls are analyzed in batches, so that a prediction does not have to wake a background
-    /// thread. Default 100 ms.
+    /// How often monitoring analyzes the latest prediction calls. Calls are analyzed in batches, so that a prediction does not have to wake
+    /// a background thread. Default 100 ms.
     /// </summary>
     [Range(0.01, 3_600)]
     public TimeSpan DrainPeriod { get; set; } = TimeSpan.FromMilliseconds(100);
@@ -41,15 +41,15 @@ public sealed class WatchOptions
     public TimeSpan PredictionPeriod { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a time window stays open after its end, to receive the silos' last reports. Default 15 s, three times the default
+    /// How long monitoring waits for late statistics from silos after a time window ends. Default 15 s, three times the default
     /// <c>ReportPeriod</c>.
     /// </summary>
     [Range(0, 3_600)]
     public TimeSpan ClosingGrace { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Maximum number of model versions that one silo monitors. Calls to versions beyond the limit are not analyzed and are counted as
-    /// dropped. Each monitored version uses about 10 KB of memory, or more if the model has many inputs. Default 1,000.
+    /// Maximum number of model versions that one silo monitors. Monitoring skips the calls to any further versions, and counts those calls
+    /// as dropped. Each monitored version uses about 10 KB of memory, or more if the model has many inputs. Default 1,000.
     /// </summary>
     [Range(1, 1_000_000)]
     public int VersionLimit { get; set; } = 1_000;
@@ -62,8 +62,8 @@ public sealed class WatchOptions
     public int UnreportedWindows { get; set; } = 8;
 
     /// <summary>
-    /// Monitoring statistics are kept for up to this many versions of each model. The statistics of the least recently called versions are
-    /// dropped first. Default 8.
+    /// Monitoring statistics are kept for up to this many versions of each model. The version that has been idle the longest loses its
+    /// statistics first. Default 8.
     /// </summary>
     [Range(1, 100)]
     public int VersionsPerModel { get; set; } = 8;

@@ -138,6 +138,6 @@ internal sealed class ScoredHead
 
     private InvalidInputException NoValue() =>
         new(
-            $"Column '{Column.Name}' has a row without a numeric value to compare the prediction with."
+            $"Column '{Column.Name}' has a missing or non-numeric value, so the prediction for that row cannot be evaluated."
         );
 }

@@ -22,7 +22,8 @@ internal sealed class HttpOptions
 
     /// <summary>
     /// Seconds for which an idle connection stays open. Default 130, which is slightly longer than the idle timeouts of clients and
-    /// proxies. Clients therefore close idle connections first, and do not send requests on a connection that the silo is closing.
+    /// proxies. The client is therefore the first to close an idle connection. Otherwise, it might send a request just as the silo
+    /// disconnects.
     /// </summary>
     [Range(0.1, 86_400)]
     public double KeepAliveSeconds { get; set; } = 130;
@@ -41,7 +42,9 @@ internal sealed class HttpOptions
     [Range(0, 1e9)]
     public double MinResponseBytesPerSecond { get; set; } = 240;
 
-    /// <summary>Seconds from the start of a request body or response until the minimum transfer rate is enforced. Default 5.</summary>
+    /// <summary>
+    /// Grace period in seconds at the start of each upload or download. The minimum transfer rates apply only after this period. Default 5.
+    /// </summary>
     // The server looks at its connections once a second.
     [Range(1.1, 3_600)]
     public double GraceSeconds { get; set; } = 5;
@@ -53,11 +56,13 @@ internal sealed class HttpOptions
     [Range(1, 1e6)]
     public int MaxConnections { get; set; } = 10_000;
 
-    /// <summary>Maximum total bytes of a request's headers; larger requests get 431. Default 32,768.</summary>
+    /// <summary>
+    /// Maximum total bytes of a request's headers; a request with larger headers is rejected with HTTP 431. Default 32,768.
+    /// </summary>
     [Range(1024, 16 << 20)]
     public int MaxHeaderBytes { get; set; } = 32 * 1024;
 
-    /// <summary>Maximum headers per request; requests with more get 431. Default 100.</summary>
+    /// <summary>Maximum headers per request; a request with more headers is rejected with HTTP 431. Default 100.</summary>
     [Range(10, 10_000)]
     public int MaxHeaders { get; set; } = 100;
 

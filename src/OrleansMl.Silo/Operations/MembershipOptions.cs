@@ -13,12 +13,12 @@ internal sealed class MembershipOptions : ICheckedOptions
     public const string Section = "Membership";
 
     /// <summary>
-    /// Seconds between the health probes that silos send to each other. The same value is each probe's timeout. Default 1.
+    /// Seconds between the health probes that silos send to each other. A probe also times out after this many seconds. Default 1.
     /// </summary>
     [Range(0.2, 60)]
     public double ProbeTimeoutSeconds { get; set; } = 1;
 
-    /// <summary>Number of consecutive probes that a silo must miss to be suspected of having failed. Default 3.</summary>
+    /// <summary>A silo is suspected to be down after it misses this many health probes in a row. Default 3.</summary>
     [Range(1, 20)]
     public int MissedProbes { get; set; } = 3;
 
@@ -28,7 +28,7 @@ internal sealed class MembershipOptions : ICheckedOptions
     /// </summary>
     public int VotesForDeath { get; set; } = 2;
 
-    /// <summary>Number of other silos that each silo probes. Default 5.</summary>
+    /// <summary>Each silo checks the health of this many other silos. Default 5.</summary>
     [Range(1, 100)]
     public int ProbedSilos { get; set; } = 5;
 
@@ -40,8 +40,8 @@ internal sealed class MembershipOptions : ICheckedOptions
     public double TableRefreshSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds between the heartbeats that each silo writes to the membership table. After a failure of the whole cluster, a restarted silo
-    /// ignores any silo that has missed three heartbeats. Default 5.
+    /// Seconds between the heartbeats that each silo writes to the membership table. When the whole cluster restarts after a failure, it
+    /// ignores old members that have missed three heartbeats. Default 5.
     /// </summary>
     [Range(1, 600)]
     public double AliveMarkSeconds { get; set; } = 5;

@@ -23,8 +23,8 @@ internal sealed class SiloOptions
     public string ClusterId { get; set; } = "oml";
 
     /// <summary>
-    /// The ID under which the cluster's state is stored in the database. Keep this ID the same when you replace a cluster with one that has
-    /// another <c>ClusterId</c>. Default <c>oml</c>.
+    /// The ID under which the cluster's state is stored in the database. When you replace a cluster, keep this ID the same, even if
+    /// <c>ClusterId</c> changes. Default <c>oml</c>.
     /// </summary>
     public string ServiceId { get; set; } = "oml";
 
@@ -35,15 +35,14 @@ internal sealed class SiloOptions
     public IReadOnlyList<string> Roles { get; set; } = SiloRoles.All;
 
     /// <summary>
-    /// The HTTP listen address. Every silo serves health checks and metrics at this address, and other silos use the address to download
-    /// this silo's artifacts. A silo with the role <c>gateway</c> also serves the API. Port 0 picks a free port. Default
-    /// <c>http://127.0.0.1:8080</c>.
+    /// The HTTP listen address. Every silo serves health checks and metrics at this address. Silos also use it to download artifacts from
+    /// each other. A silo with the role <c>gateway</c> also serves the API. Port 0 picks a free port. Default <c>http://127.0.0.1:8080</c>.
     /// </summary>
     public string Url { get; set; } = "http://127.0.0.1:8080";
 
     /// <summary>
     /// The listen address for gRPC without TLS. The silo must have the role <c>gateway</c>. The gRPC port accepts only HTTP/2, because
-    /// client and server cannot negotiate the HTTP version without TLS. Port 0 picks a free port. Default: no second port is opened.
+    /// client and server cannot negotiate the HTTP version without TLS. Port 0 picks a free port. Default: no separate gRPC port is opened.
     /// </summary>
     public string? GrpcUrl
     {
@@ -71,9 +70,9 @@ internal sealed class SiloOptions
     public int? GatewayPort { get; set; }
 
     /// <summary>
-    /// Declares that only this cluster's machines can reach <c>Silo:AdvertisedAddress</c>, because of a private network or network policy.
-    /// This declaration is not needed if <c>Security:ClusterTls</c> is configured. Without <c>Security:ClusterTls</c>, traffic between
-    /// silos is unauthenticated. Default false.
+    /// Set this to true to confirm that only this cluster's machines can reach <c>Silo:AdvertisedAddress</c>. A private network or a
+    /// network policy can ensure that. You do not need this option if <c>Security:ClusterTls</c> is configured. Without
+    /// <c>Security:ClusterTls</c>, traffic between silos is unauthenticated. Default false.
     /// </summary>
     public bool TrustedNetwork { get; set; }
 
@@ -161,7 +160,10 @@ internal sealed class SiloOptions
             yield return $"{Section}:{nameof(Slots)}: expected cpu:N or cuda:N, got '{slot}'.";
     }
 
-    /// <summary>Returns the devices of the compute slots. A GPU node always has a CPU slot, so that CPU-only tasks use its cores without occupying a GPU.</summary>
+    /// <summary>
+    /// Returns the devices of the compute slots. A GPU node always has a CPU slot, so that CPU-only tasks use its cores without occupying a
+    /// GPU.
+    /// </summary>
     public IReadOnlyList<string> TrainingDevices()
     {
         if (!Roles.Contains(SiloRoles.Train))

@@ -20,24 +20,24 @@ internal sealed class TelemetryOptions : ICheckedOptions
     public bool Prometheus { get; set; } = true;
 
     /// <summary>
-    /// Fraction of requests that are traced, from 0 to 1. If a request already carries a sampling decision from its caller, that decision
-    /// is used instead. Default 0.05, because recording a trace costs more than computing a prediction.
+    /// Fraction of requests that are traced, from 0 to 1. If the caller has already decided whether to trace a request, the silo follows
+    /// that decision. Default 0.05, because recording a trace costs more than computing a prediction.
     /// </summary>
     [Range(0, 1)]
     public double TraceRatio { get; set; } = 0.05;
 
     /// <summary>
-    /// Resolution of the duration histograms, as the number of buckets per factor of ten (for example, from 1 ms to 10 ms). The value must
-    /// be from 3 to 50. Each bucket adds one line to <c>/metrics</c> for every model version that was called. With the default of 50,
-    /// percentiles of uniformly distributed durations are off by at most 5%. With 10 buckets instead of 50, the histograms take a fifth as
-    /// many lines in <c>/metrics</c>, but percentiles may be off by 25%.
+    /// Resolution of the latency histograms, from 3 to 50. The default of 50 means 50 buckets between 1 ms and 10 ms, another 50 between 10
+    /// ms and 100 ms, and so on. More buckets give more accurate percentiles. The error is up to 5% with 50 buckets, and up to 25% with 10
+    /// buckets. These figures assume evenly spread latencies. Fewer buckets keep <c>/metrics</c> shorter, because each bucket adds one line
+    /// per model version in use.
     /// </summary>
     [Range(3, 50)]
     public int BucketsPerDecade { get; set; } = DurationBuckets.PerDecade;
 
     /// <summary>
-    /// Maximum number of time series for each per-model metric, 100 to 1,000,000. A metric has one series for each combination of model
-    /// version and request outcome that has occurred since startup. Once the limit is reached, new combinations are all recorded in one
+    /// Maximum number of time series for each per-model metric, 100 to 1,000,000. Each combination of model version and request outcome
+    /// gets its own series, which is kept until the silo restarts. Once the limit is reached, new combinations are all recorded in one
     /// series, which is labelled <c>otel_metric_overflow</c> and has no model name. Default 10,000.
     /// </summary>
     [Range(100, 1_000_000)]

@@ -43,8 +43,8 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double HeartbeatSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds without a heartbeat after which a worker is considered hung and killed. A worker sends heartbeats from a dedicated thread,
-    /// so busy training does not delay them. Default 15.
+    /// If a worker sends no heartbeat for this many seconds, the silo assumes that it has hung and kills it. A worker sends heartbeats from
+    /// a dedicated thread, so busy training does not delay them. Default 15.
     /// </summary>
     public double HeartbeatTimeoutSeconds { get; set; } = 15;
 
@@ -60,7 +60,7 @@ internal sealed class WorkerOptions : ICheckedOptions
 
     /// <summary>
     /// If a worker gets no ping for this many seconds, it assumes that its silo has stopped, and exits. Default 15. With a longer timeout,
-    /// a worker whose silo is gone wastes more CPU or GPU time on results that are discarded.
+    /// an orphaned worker wastes more CPU or GPU time.
     /// </summary>
     public double PingTimeoutSeconds { get; set; } = 15;
 
@@ -95,14 +95,14 @@ internal sealed class WorkerOptions : ICheckedOptions
     public double DeviceProbeSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Maximum metric points buffered for a run whose reports cannot be delivered. Default 100,000 (about 20 MB). When the buffer is full,
-    /// the silo stops reading from the worker, which then waits.
+    /// Maximum number of metric points that a silo buffers per run while it cannot deliver progress reports. Default 100,000 (about 20 MB).
+    /// When the buffer is full, the silo stops reading from the worker, which then waits.
     /// </summary>
     [Range(1_000, 10_000_000)]
     public int MaxPendingPoints { get; set; } = 100_000;
 
     /// <summary>
-    /// Number of lines from the end of a worker's output that are saved when a training attempt fails. Default 50, which is also the most
+    /// When a training attempt fails, the silo saves this many of the worker's last output lines. Default 50, which is also the most
     /// lines that a run can store.
     /// </summary>
     [Range(0, 50)]

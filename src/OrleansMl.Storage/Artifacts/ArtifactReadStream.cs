@@ -114,7 +114,7 @@ internal sealed class ArtifactReadStream : ForwardStream
         {
             _damaged?.Invoke();
             throw new ArtifactCorruptException(
-                $"Artifact {_id} in {_place} ends after {_length - _remaining} of {_length} bytes."
+                $"Artifact {_id} in {_place} is truncated: it ends after {_length - _remaining} of {_length} bytes."
             );
         }
         _hash?.AppendData(bytes);

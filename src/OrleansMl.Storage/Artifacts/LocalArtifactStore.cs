@@ -278,7 +278,7 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
 
     private IOException Refused(IOException e, long written) =>
         new(
-            $"The artifact store '{Root}' failed to write an artifact after {written} bytes: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was stored. Free up space, or point Storage:Artifacts at another disk.",
+            $"The artifact store '{Root}' failed after writing {written} bytes of an artifact: {e.Message} The disk has {FreeBytes()} bytes free. Nothing was stored. Free up space, or point Storage:Artifacts at another disk.",
             e
         );
 

@@ -22,7 +22,7 @@ public sealed class S3ArtifactOptions
 
     /// <summary>
     /// Part size in MiB for multipart uploads of larger artifacts. Default 16, at least 5 (the S3 minimum). Larger parts need fewer
-    /// requests, but resend more data after a failure.
+    /// requests, but more data must be resent after a failure.
     /// </summary>
     [Range(5, 1_024)]
     public int PartMebibytes { get; set; } = 16;

@@ -241,7 +241,7 @@ internal sealed partial class SqlConsumerGroups
         );
         if (done != commit.Retried.Count || failed != again.Count)
             throw new StaleAttemptException(
-                $"The commit for partition {lease.Partition} of group '{lease.Group}' was rejected. The consumer retried a failed event (a dead letter) that has already been processed or discarded. Fetch the group's events again."
+                $"The commit for partition {lease.Partition} of group '{lease.Group}' was rejected. It reports a retry of a failed event, but that event is no longer waiting to be retried. Fetch the group's events again."
             );
     }
 

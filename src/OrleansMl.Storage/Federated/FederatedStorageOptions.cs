@@ -13,7 +13,7 @@ public sealed class FederatedStorageOptions
     public int CommitBatch { get; set; } = 500;
 
     /// <summary>
-    /// Maximum total size in MiB of the model updates that wait in this process to be written to the database. Updates beyond the limit are
+    /// Size in MiB of this process's queue for writing model updates to the database. Updates beyond the limit are
     /// rejected, and the devices that sent them retry later. Default 64.
     /// </summary>
     [Range(1, 65_536)]

@@ -22,21 +22,23 @@ public sealed class DatabaseOptions
     public int RetrySeconds { get; set; } = 90;
 
     /// <summary>
-    /// Seconds that Orleans' own database calls wait for a connection while the database is unavailable. Default 20. If the value is below
+    /// How many seconds the Orleans runtime waits for a connection during a database outage. Default 20. If the value is below
     /// <c>Membership:ResponseTimeoutSeconds</c>, callers get the database error instead of a timeout.
     /// </summary>
     [Range(0, 30)]
     public int OrleansRetrySeconds { get; set; } = 20;
 
     /// <summary>
-    /// Seconds after which PostgreSQL aborts an idle transaction. Aborting the transaction releases the row locks of a frozen or
-    /// disconnected silo, so that its runs can move to another silo. If the value is too small, the transactions of slow but healthy silos
-    /// are aborted too, and must be retried. Default 10.
+    /// Seconds after which PostgreSQL aborts an idle transaction. Without this timeout, a frozen or disconnected silo would keep its row
+    /// locks, and its runs could not move elsewhere. If the value is too small, the transactions of slow but healthy silos are aborted too,
+    /// and must be retried. Default 10.
     /// </summary>
     [Range(1, 3_600)]
     public int IdleTransactionSeconds { get; set; } = 10;
 
-    /// <summary>Seconds after which the readiness check reports the database as unavailable. Default 3.</summary>
+    /// <summary>
+    /// If the database does not respond within this many seconds, the readiness check reports it as unavailable. Default 3.
+    /// </summary>
     [Range(1, 60)]
     public int HealthTimeoutSeconds { get; set; } = 3;
 }

@@ -101,7 +101,7 @@ internal sealed partial class SqlTrackingStore
             )
             ?? await FindAsync()
             ?? throw new ConflictException(
-                $"Project '{project}' needs the name '{name}' for its default experiment, but another experiment already has that name. Rename that experiment."
+                $"The default experiment of project '{project}' cannot be created, because the name '{name}' is taken. Rename the experiment that has this name."
             );
 
         async Task<Experiment?> FindAsync() =>

@@ -13,8 +13,8 @@ public sealed class TrackingStorageOptions
     public int KeepDeletedDays { get; set; } = 30;
 
     /// <summary>
-    /// Maximum number of logged metrics, parameters and tags that wait in this process to be written to the database. When the queue is
-    /// full, logging requests are rejected with HTTP 429. Default 500,000.
+    /// Logged metrics, parameters and tags are queued before they are written to the database. Each process queues at most this many. When
+    /// the queue is full, logging requests are rejected with HTTP 429. Default 500,000.
     /// </summary>
     [Range(10_000, 100_000_000)]
     public int MaxQueuedRows { get; set; } = 500_000;

@@ -177,7 +177,7 @@ public sealed class UpdateFile : IDisposable
         }
         if (found.Count > 0)
             throw new InvalidDataException(
-                $"The update has an unexpected array '{found.Keys.Order(StringComparer.Ordinal).First()}' that is not in the plan for this round."
+                $"The update has an unexpected array '{found.Keys.Order(StringComparer.Ordinal).First()}'. Send only the arrays that this round requires."
             );
         return new UpdateFile(source, layout, codec, entries, arrays.Length / sets);
     }

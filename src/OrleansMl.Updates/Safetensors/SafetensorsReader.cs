@@ -174,7 +174,7 @@ internal static class SafetensorsReader
         {
             if (entry.Begin != place || entry.End < entry.Begin || entry.End > bytes)
                 throw new InvalidDataException(
-                    $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}. It must start at byte {place}, to leave no gap or overlap. It must not extend past the end of the data at byte {bytes}."
+                    $"Tensor '{entry.Name}' has invalid offsets: it spans bytes {entry.Begin} to {entry.End}. It must start at byte {place}, because tensors are stored back to back. It must end by byte {bytes}, where the data ends."
                 );
             place = entry.End;
             var size = entry.Bytes();

@@ -83,7 +83,7 @@ public sealed partial class SecureClient
                 right++;
         if (right < threshold)
             throw new SecureFailedException(
-                $"This device will not reveal its secret shares, because too few other devices signed the same list of participants in {_group.Name}. Expected at least {threshold} valid signatures, got {right}."
+                $"This device will not reveal its secret shares, because too few other devices confirmed the list of participants in {_group.Name}. Expected at least {threshold} valid signatures, got {right}."
             );
         return (
             [.. survivors.Where(device => device != _device)],

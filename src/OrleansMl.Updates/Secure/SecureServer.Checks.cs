@@ -29,7 +29,7 @@ public sealed partial class SecureServer
                     var place = _roster.PlaceOf(of);
                     if (place < 0 || _roster.Holder(own, place) < 0 || !Took(SecureStep.Shares, of))
                         throw new InvalidDataException(
-                            $"Device {device} claims to hold a share of device {of}'s secret, but it never received one."
+                            $"Device {device} claims to hold a secret share from device {of}, but it never received one."
                         );
                 }
                 break;

@@ -45,7 +45,7 @@ internal sealed class TrainingMissingWords(
                 null,
                 [],
                 [
-                    "the import options of the training data could not be loaded, so units in this file (such as %) were not compared with those used in training. If the training data was imported with --missing or --keep-words, score the file again with the same options",
+                    "the import options of the training data could not be loaded. Check that this file uses the same units (such as %) as the training data. If the training data was imported with --missing or --keep-words, score the file again with the same options",
                 ]
             );
         }

@@ -63,7 +63,7 @@ internal static class InvocationCsv
         return !isInQuotes && cell[^1] == '"'
             ? cell[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal)
             : throw new InvalidInputException(
-                $"The CSV cell at character {start + 1} starts with a quotation mark but has no matching one at its end."
+                $"The CSV cell at character {start + 1} starts with a quotation mark but does not end with one."
             );
     }
 }

@@ -38,7 +38,7 @@ internal static class PipelineEndpoints
             .TakesCommandId()
             .TakesQuery(
                 "expected",
-                "The version number that you expect to be the pipeline's latest. If it is not the latest, nothing is saved.",
+                "Saves the pipeline only if its latest version still has this number.",
                 JsonSchemaType.Integer
             )
             .Accepts<string>("application/json", DocumentText.AllTypes)

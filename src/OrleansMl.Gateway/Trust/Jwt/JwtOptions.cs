@@ -4,14 +4,14 @@ using OrleansMl.Core.Documents;
 namespace OrleansMl.Gateway.Trust.Jwt;
 
 /// <summary>
-/// Identity provider tokens (JWT), accepted in addition to API keys as <c>Authorization: Bearer TOKEN</c>. Section
-/// <c>Security:Jwt</c>.
+/// Lets callers authenticate with a token (JWT) from an identity provider, as an alternative to an API key. Callers send the token as
+/// <c>Authorization: Bearer TOKEN</c>. Section <c>Security:Jwt</c>.
 /// </summary>
 public sealed class JwtOptions : ICheckedOptions
 {
     /// <summary>
-    /// The trusted token issuers, each under a name that you choose. Change histories and the audit log show this name before the caller's
-    /// name. Default: none.
+    /// The trusted token issuers, each under a name that you choose. In change histories and the audit log, callers are prefixed with the
+    /// name of their issuer. Default: none.
     /// </summary>
     public IDictionary<string, JwtIssuerOptions> Issuers { get; set; } =
         new Dictionary<string, JwtIssuerOptions>();
@@ -32,8 +32,9 @@ public sealed class JwtOptions : ICheckedOptions
     public double RefreshSeconds { get; set; } = 300;
 
     /// <summary>
-    /// Minimum seconds between extra reloads of an issuer's keys. An extra reload happens when a token is signed with an unknown key. This
-    /// minimum interval stops unauthenticated callers from flooding the issuer with requests. The value must be from 1 to 3,600.
+    /// When a token is signed with an unknown key, the silo reloads the issuer's keys. This option sets the minimum number of seconds
+    /// between such reloads. The limit stops unauthenticated callers from flooding the issuer with requests. The value must be from 1 to
+    /// 3,600.
     /// </summary>
     /// <value>The default is 10.</value>
     [Range(1, 3_600)]

@@ -237,7 +237,7 @@ internal static class SequenceRules
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                $"The request was not applied, because the model returned a state that is not a valid input for the sequence's next step. {error.Message}",
+                $"The request was not applied. The state that the model returned is not a valid input for the sequence's next step. {error.Message}",
                 error
             );
         }

@@ -131,7 +131,7 @@ internal sealed class GuestWorkers(
             exit = exit with { Loss = $"Silo {silo} is leaving the cluster." };
         if (checkpoint.HasChanges)
             log.Note(
-                $"The workers on silo {silo} changed their checkpoint folder, but only the checkpoint folder of rank 0 is saved. Write checkpoints from rank 0."
+                $"The workers on silo {silo} changed files in their checkpoint folder, but only the checkpoint folder of rank 0 is saved. Write checkpoints from rank 0."
             );
         return new WorkerUpdate("", 0) { Exit = exit, Outputs = await node.StoreOutputsAsync() };
     }

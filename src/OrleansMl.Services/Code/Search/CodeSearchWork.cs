@@ -187,7 +187,7 @@ public sealed class CodeSearchWork(
             );
         if (hasAmbiguousRuns)
             notes.Add(
-                $"At least one trial logged '{state.Metric}' in several MLflow runs. The trial's score was taken from the newest of those runs. To report one overall score, log it in a parent run."
+                $"At least one trial logged '{state.Metric}' in several MLflow runs. The trial's score was taken from the newest of those runs. To report one score for the whole trial, log it in a parent MLflow run."
             );
         if (
             state.Trials.Where(trial => trial.Phase is CodeTrialPhase.Completed).ToList()

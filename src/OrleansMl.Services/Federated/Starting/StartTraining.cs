@@ -36,7 +36,7 @@ internal static class StartTraining
             );
         if (run.Spec.Config != config)
             throw new InvalidInputException(
-                $"training run '{run.Id}' already exists with a different configuration. The federated job needs that run name to train its initial weights. Choose another name for the job."
+                $"training run '{run.Id}' already exists with a different configuration. A federated job gets its initial weights from a run that is named after the job. Choose another name for the job."
             );
         return run switch
         {

@@ -68,7 +68,7 @@ internal sealed class UpdateIntake(
                 if (task.Round < open.Brief.Oldest)
                     return UpdateCheck.Reject(
                         UpdateRefusals.PlanOutdated,
-                        $"The update is based on the weights of round {task.Round}, but round {open.Plan.Round} only accepts updates based on round {open.Brief.Oldest} or later."
+                        $"The update is based on the weights of round {task.Round}, which are too old. The current round ({open.Plan.Round}) needs weights from round {open.Brief.Oldest} or later."
                     );
                 (form, buffered) = (open, true);
             }

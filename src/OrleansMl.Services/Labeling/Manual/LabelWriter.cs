@@ -145,7 +145,7 @@ internal sealed class LabelWriter(ILabelLog log, LabelLedgers ledgers, ITableRea
         {
             if (change?.Row is null)
                 throw new InvalidInputException(
-                    "this entry is null, or its field 'row' is missing or null. Set 'row' to the ID of the row whose label you want to change."
+                    "this entry does not specify a row. Set 'row' to the ID of the row whose label you want to change."
                 );
 
             var row = validator.FindRow(change.Row) ?? throw validator.UnknownRow(change.Row);

@@ -165,6 +165,6 @@ internal sealed class ReviewQueue(LabelingWorkspaces workspaces, WorkspaceRows r
         if (checkedRows == 0)
             yield return $"Only rows on which annotators disagree are listed. The search for wrong labels needs at least {ActiveSelection.MinLabels} labeled rows outside the test split.";
         else if (parts > 1)
-            yield return $"A classifier checked {checkedRows} labeled rows for wrong labels (part {part} of {parts}). Request the other parts to check the rest.";
+            yield return $"A classifier checked {checkedRows} labeled rows for wrong labels (part {part} of {parts}). To check the remaining rows, repeat the request with another 'part' number.";
     }
 }
