@@ -96,7 +96,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// <summary>The client that lists experiments and compares their runs.</summary>
     public ExperimentsClient Experiments { get; }
 
-    /// <summary>The client for the model registry, which manages versions and aliases, and imports and downloads models.</summary>
+    /// <summary>The client for the model registry. Use it to manage versions and aliases, and to import or download models.</summary>
     public ModelsClient Models { get; }
 
     /// <summary>The client that saves, validates, lists and gets pipelines of several models.</summary>
@@ -117,7 +117,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// <summary>The client that issues access tokens, which authenticate an Orleans client's grain calls.</summary>
     public TokensClient Tokens { get; }
 
-    /// <summary>The client for long-running inference jobs, which score whole datasets or run requests that take minutes.</summary>
+    /// <summary>The client for long-running inference jobs, which score whole datasets or process slow requests in the background.</summary>
     public JobsClient Jobs { get; }
 
     /// <summary>The client for flows, which are workflows triggered by schedules, new data, alerts and other flows.</summary>
@@ -174,8 +174,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     /// <summary>Gets metrics over time, such as a model's requests, errors and latency.</summary>
     /// <param name="scope">The kind of resource whose metrics are returned.</param>
     /// <param name="name">
-    /// The name of the model, silo or project. Pass null to get all resources of that kind that you may read. Resources without metrics in
-    /// the time range are then left out.
+    /// The name of the model, silo or project. Pass null to get every model, silo or project that you can read and that has metrics in the time range.
     /// </param>
     /// <param name="range">How far back the history reaches.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -34,15 +34,14 @@ public sealed class OrleansMlClientOptions
     public string? ApiKey { get; set; }
 
     /// <summary>
-    /// The timeout for one call, including all attempts. The default timeout is 60 s. The cluster should need at most half that time to
-    /// detect and replace a failed silo. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open event stream
+    /// The timeout for one call, including all attempts. The default timeout is 60 s. This leaves time to recover from a silo failure, which should take at most 30 s. Uploads and downloads are limited by <see cref="TransferTimeout"/> instead. An open event stream
     /// is limited only by <see cref="StreamIdleTimeout"/>.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The timeout for one attempt. The default attempt timeout is 10 s. With a shorter attempt timeout, the client fails over from a hung
-    /// silo sooner, but calls to slow models and cold starts may time out.
+    /// The timeout for one attempt. The default attempt timeout is 10 s. A shorter timeout speeds up failover when a silo hangs.
+    /// However, a call may then time out if the model is slow or still loading.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

@@ -22,7 +22,7 @@ public static class OrleansMlErrorCodes
     public const string Overloaded = "overloaded";
 
     /// <summary>
-    /// The rate limit of the API key, the model or the caller's address was reached. The client first retries after the delay given in the
+    /// A rate limit was reached. Limits apply per API key, per model and per caller address. Before it reports this error, the client retries after the delay given in the
     /// <c>Retry-After</c> header. If that delay would exceed the call's timeout, the client throws without waiting.
     /// </summary>
     public const string RateLimited = "rate_limited";

@@ -65,7 +65,7 @@ public sealed class CodeClient : ICodeClient
     ) => SubmitAsync("script", path, options ?? new ScriptOptions(), cancellationToken);
 
     /// <summary>
-    /// Uploads a Jupyter notebook, or a folder that contains a notebook, and submits a task to run the notebook. The task saves the
+    /// Uploads a Jupyter notebook and submits a task to run it. You can also upload the folder that contains the notebook. The task saves the
     /// executed notebook as the output file <see cref="NotebookTasks.ExecutedFile"/>.
     /// </summary>
     /// <exception cref="OrleansMlException">The caller lacks permission to run code, the notebook or an option is invalid, or the cluster did not respond.</exception>

@@ -22,7 +22,7 @@ public record CodeRunOptions
         new Dictionary<string, string>();
 
     /// <summary>
-    /// The name of an extra column to add to each dataset. This column holds the row's split: train, validation or test. If the name is
+    /// The name of an extra column to add to each dataset that your code receives. This column holds the row's split: train, validation or test. If the name is
     /// null, no column is added.
     /// </summary>
     public string? SplitColumn { get; init; }

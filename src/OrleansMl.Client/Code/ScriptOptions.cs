@@ -16,8 +16,7 @@ public sealed record ScriptOptions : CodeRunOptions
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
     /// <summary>
-    /// The number of processes that run the script. Each process gets its own compute slot (a CPU or GPU device) and the environment
-    /// variables that torchrun sets. By default, one process runs, and torchrun's variables are not set.
+    /// The number of processes that run the script. Each process gets its own compute slot (a CPU or GPU device). It also gets the same environment variables as under torchrun. By default, one process runs, and torchrun's variables are not set.
     /// </summary>
     public int? Workers { get; init; }
 

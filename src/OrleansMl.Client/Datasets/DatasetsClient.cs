@@ -179,7 +179,7 @@ public sealed class DatasetsClient : IDatasetsClient
 
     /// <summary>Protects a dataset with differential privacy, or replaces the privacy policy of a dataset that is already private. The dataset need not exist yet.</summary>
     /// <param name="name">The dataset.</param>
-    /// <param name="policy">The privacy policy, which sets the privacy budget and declares which column ranges and values are public knowledge.</param>
+    /// <param name="policy">The privacy policy. It sets the budget and lists what is publicly known about the columns, such as their ranges.</param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the policy may already have been saved.</param>
     /// <exception cref="OrleansMlException">
     /// The dataset was already used without differential privacy, or the new budget is smaller than the amount already spent
@@ -212,8 +212,7 @@ public sealed class DatasetsClient : IDatasetsClient
     ) => Path(name).Add("privacy").DeleteAsync<DatasetPrivacy>(cancellationToken);
 
     /// <summary>
-    /// Blocks a dataset version, so that training and scoring do not use its rows. If later appends have inherited those rows, the dataset
-    /// gets a new version without them.
+    /// Blocks a dataset version, so that training and scoring do not use its rows. If newer versions also contain those rows, the call creates a new version without them.
     /// </summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version.</param>

@@ -16,7 +16,7 @@ public sealed record DeviceSessionOptions
 
     /// <summary>
     /// Whether the device saves each round's weights, so that it only has to download the changes in the next round. The saved file is as
-    /// large as the model. The weights are kept by default.
+    /// large as the model. The default is true.
     /// </summary>
     public bool KeepWeights { get; init; } = true;
 
@@ -61,7 +61,7 @@ public sealed record DeviceSessionOptions
     /// <summary>
     /// A function that takes the device's number and returns the device's certified key. Jobs with <c>secure.mode: active</c> require such
     /// a key, because that mode does not trust the server to follow the protocol. The key must be certified by an authority other than the
-    /// server. The session does not dispose the identity that the function returns. By default, the device has no certified key, so it does
+    /// server. The session does not dispose the returned object. By default, the device has no certified key, so it does
     /// not join jobs with <c>secure.mode: active</c>.
     /// </summary>
     public Func<long, IDeviceIdentity>? Identity { get; init; }

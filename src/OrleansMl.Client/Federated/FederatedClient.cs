@@ -12,8 +12,7 @@ public sealed class FederatedClient : IFederatedClient
     internal FederatedClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>
-    /// Opens a session in which a device takes part in federated training. If the store holds a secret from an earlier session, the device
-    /// keeps its identity. Otherwise, it registers as a new device.
+    /// Opens a session in which a device takes part in federated training. A device that saved its secret in an earlier session keeps its identity. Otherwise, it registers as a new device.
     /// </summary>
     /// <param name="options">The device's identity and store.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -31,8 +30,8 @@ public sealed class FederatedClient : IFederatedClient
     /// <summary>Creates a token with which any number of new devices can register. The caller needs the Operate permission.</summary>
     /// <param name="lifetime">How long the token is valid, from one minute to 365 days.</param>
     /// <param name="project">
-    /// The project whose jobs the devices take part in. If you omit the project and belong to exactly one, that project is used. Other
-    /// callers who omit it get the default project.
+    /// The project that the devices will train for. If omitted, it is your own project, provided that you belong to exactly one.
+    /// Otherwise, it is the default project.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The token, to be set as <see cref="DeviceSessionOptions.EnrolmentToken"/>.</returns>

@@ -1,7 +1,7 @@
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// Stores one device's entries as files in a folder. Anyone who can read the folder can act as the device, because the folder holds the
+/// Stores one device's state as files in a folder. Anyone who can read the folder can act as the device, because the folder holds the
 /// device's secret. Use a folder in the app's private storage.
 /// </summary>
 public sealed class FileDeviceStore : IDeviceStore

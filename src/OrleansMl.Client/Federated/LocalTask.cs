@@ -36,8 +36,7 @@ public sealed class LocalTask
     }
 
     /// <summary>
-    /// The weights at the start of the round, with the same layout as <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(w − base) to
-    /// the gradient. Here, w stands for the current weights, base for this property, and μ for <c>Plan.Work.Proximal</c>.
+    /// The weights at the start of the round, with the same layout as <see cref="DeviceWeights.Values"/>. For FedProx, add μ·(current weights − starting weights) to the gradient, where μ is <c>Plan.Work.Proximal</c>.
     /// </summary>
     public required ReadOnlyMemory<float> Base
     {

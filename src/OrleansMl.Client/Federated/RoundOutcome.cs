@@ -26,8 +26,7 @@ public sealed record RoundOutcome
     public int? Model { get; init; }
 
     /// <summary>
-    /// The code that says why the update was rejected, such as <c>round_closed</c>. The code is null if the update was accepted or there
-    /// was no work. The rejection codes are listed in docs/reference/device-protocol.md.
+    /// The code that says why the update was rejected, such as <c>round_closed</c>. The code is null if the update was accepted or the device received no task. The rejection codes are listed in docs/reference/device-protocol.md.
     /// </summary>
     public string? Refusal { get; init; }
 

@@ -55,7 +55,7 @@ public sealed class FlowsClient : IFlowsClient
         CancellationToken cancellationToken = default
     ) => _transport.At(Root).ListAsync<FlowSummary>(limit, cancellationToken);
 
-    /// <summary>Gets a flow with its triggers and the outcomes of the most recent trigger events.</summary>
+    /// <summary>Gets a flow, including its triggers and what happened when they recently fired.</summary>
     /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
     public Task<FlowSnapshot> GetAsync(
         string flow,
@@ -79,7 +79,7 @@ public sealed class FlowsClient : IFlowsClient
     /// <summary>Runs a flow now.</summary>
     /// <param name="flow">The flow.</param>
     /// <param name="request">Options for this run, such as parameter values and the step to start from. Pass null to run the whole flow.</param>
-    /// <param name="commandId">An idempotency key: repeating an ID returns the original run. If no ID is given, the client generates one.</param>
+    /// <param name="commandId">An ID that makes the call idempotent. A second call with the same ID returns the original run. If no ID is given, the client generates one.</param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the run may already have started.</param>
     /// <exception cref="OrleansMlException">The flow does not exist, or the cluster did not respond.</exception>
     public Task<ScheduleFiring> RunAsync(

@@ -7,7 +7,7 @@ public sealed record LabelFileOptions
 {
     /// <summary>
     /// The file's column that holds the labels. By default, the import uses the column named <c>label</c>. If the file has no such column,
-    /// the name is taken from the labeling's definition.
+    /// the import looks for the label columns named in the labeling definition.
     /// </summary>
     public string? Column { get; init; }
 

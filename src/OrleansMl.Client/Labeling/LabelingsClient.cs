@@ -54,7 +54,7 @@ public sealed class LabelingsClient : ILabelingsClient
             .With("search", search)
             .ListAsync<LabelingSummary>(limit, cancellationToken);
 
-    /// <summary>Gets a labeling with the versions of its labeling functions.</summary>
+    /// <summary>Gets a labeling definition, including the version of each function that it uses.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="version">The version number, or null for the newest version.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -72,7 +72,7 @@ public sealed class LabelingsClient : ILabelingsClient
 
     /// <summary>Measures each labeling function's coverage, overlaps, conflicts and accuracy, and waits for the result.</summary>
     /// <param name="labeling">The labeling, as <c>name</c> or <c>name@version</c>.</param>
-    /// <param name="dataset">The dataset version to analyze. If null, the dataset is taken from the labeling's definition.</param>
+    /// <param name="dataset">The dataset version to analyze. The default is the dataset named in the labeling definition.</param>
     /// <param name="examples">The number of example rows to return per labeling function, 0 to 100.</param>
     /// <param name="function">The labeling function for which to return example rows, or null to return examples for all functions.</param>
     /// <param name="cancellationToken">Cancels the wait for the result, but the task continues on the cluster.</param>
@@ -98,9 +98,9 @@ public sealed class LabelingsClient : ILabelingsClient
             )
         );
 
-    /// <summary>Fits the label model, writes a dataset version with probabilistic labels, and waits for the result.</summary>
+    /// <summary>Fits the label model and writes a dataset version with probabilistic labels. The method waits until both are done.</summary>
     /// <param name="labeling">The labeling, as <c>name</c> or <c>name@version</c>.</param>
-    /// <param name="dataset">The dataset version to label. If null, the dataset is taken from the labeling's definition.</param>
+    /// <param name="dataset">The dataset version to label. The default is the dataset named in the labeling definition.</param>
     /// <param name="cancellationToken">Cancels the wait for the result, but the task continues on the cluster.</param>
     /// <returns>The labeled dataset version. If nothing has changed since the labeling was last applied, the existing version is returned.</returns>
     /// <exception cref="OrleansMlException">The labeling does not exist, a labeling function failed, no row received a label, or the cluster did not respond.</exception>

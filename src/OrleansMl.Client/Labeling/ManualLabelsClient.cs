@@ -26,7 +26,7 @@ public sealed class ManualLabelsClient : IManualLabelsClient
             cancellationToken
         );
 
-    /// <summary>Changes the caller's labels, and returns once the changes are durable.</summary>
+    /// <summary>Adds, changes or removes your own labels. The changes are stored durably before the method returns.</summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="changes">The label changes, 1 to 10,000, which are applied in order.</param>
     /// <param name="commandId">An idempotency key, or null to let the client generate one.</param>
@@ -56,13 +56,13 @@ public sealed class ManualLabelsClient : IManualLabelsClient
     }
 
     /// <summary>
-    /// Gets the rows that need review, because the annotators' votes are tied, the label is disputed, or it is probably wrong. Set the
+    /// Gets the rows that need review. These are rows with tied annotator votes, disputed labels or probably wrong labels. Set the
     /// final label of each returned row with <see cref="LabelAction.Decide"/>.
     /// </summary>
     /// <param name="labeling">The labeling's name.</param>
     /// <param name="count">The number of rows, 1 to 200.</param>
     /// <param name="part">
-    /// One call checks about 20,000 rows for wrong labels. Pass 1 to check the first 20,000, 2 for the next, and so on.
+    /// Which block of rows to check for wrong labels, counted from 1. Each block has about 20,000 rows.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">The labeling does not exist, or the cluster did not respond.</exception>

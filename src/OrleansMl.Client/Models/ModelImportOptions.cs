@@ -28,8 +28,7 @@ public sealed record ModelImportOptions
     public string? Target { get; init; }
 
     /// <summary>
-    /// The dataset on which the model was trained, as <c>name</c> or <c>name@version</c>. The training dataset is optional, and serves as
-    /// the reference data for drift detection and explanations.
+    /// The dataset on which the model was trained, as <c>name</c> or <c>name@version</c>. If you name a dataset, it becomes the reference data for drift detection and explanations.
     /// </summary>
     public string? Dataset { get; init; }
 

@@ -47,7 +47,7 @@ public sealed class ModelsClient : IModelsClient
     ) => Version(model, reference).GetAsync<ModelVersionSnapshot>(cancellationToken);
 
     /// <summary>
-    /// Gets the scores of a model's versions, newest first. Each addition to the dataset is scored separately, so you can compare
+    /// Gets the scores of a model's versions, newest first. Every batch of rows appended to the dataset gets its own score, so you can compare
     /// performance on older and newer data.
     /// </summary>
     /// <param name="model">The model.</param>
@@ -141,7 +141,7 @@ public sealed class ModelsClient : IModelsClient
     /// <param name="model">The model.</param>
     /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
     /// <param name="reason">The reason for the approval.</param>
-    /// <param name="keepsAlias">Whether to leave the alias <c>champion</c> unchanged, so that a canary rollout or a workflow can move the alias later.</param>
+    /// <param name="keepsAlias">True to approve the version without moving the alias <c>champion</c>. A canary rollout or a workflow can move it later.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OrleansMlException">
     /// The caller is not allowed to review this version, or a reviewer has already made the opposite decision (<c>conflict</c>). The exception is
@@ -246,8 +246,7 @@ public sealed class ModelsClient : IModelsClient
     ) => Path(model).Add("serving").GetAsync<ServingPolicySnapshot>(cancellationToken);
 
     /// <summary>
-    /// Replaces a model's entire serving policy. If the new policy sends traffic to additional versions, every serving silo loads those
-    /// versions first.
+    /// Replaces a model's entire serving policy. If the new policy routes traffic to additional versions, they are loaded on every serving silo before the policy takes effect.
     /// </summary>
     /// <param name="model">The model.</param>
     /// <param name="policy">The new policy.</param>

@@ -40,8 +40,7 @@ public sealed class GrpcInferenceClient : IInferenceClient
 
     /// <summary>
     /// Streams requests over one call and returns the responses in request order. The gateway runs several requests of the stream
-    /// concurrently. While too many requests are in flight, the gateway stops reading, which applies backpressure to
-    /// <paramref name="requests"/>. A stream uses a single gateway, and throws an exception if that gateway fails. After a stream fails,
+    /// concurrently. If too many are in flight, the gateway applies backpressure, so <paramref name="requests"/> is read more slowly. A stream uses a single gateway, and throws an exception if that gateway fails. After a stream fails,
     /// you can resend the requests that got no response.
     /// </summary>
     /// <param name="model">The model's name.</param>

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 
 namespace OrleansMl.Client.Serving;
 
-/// <summary>Manages long-running inference jobs, which score whole datasets or run requests that take minutes.</summary>
+/// <summary>Manages long-running inference jobs, which score whole datasets or process slow requests in the background.</summary>
 public sealed class JobsClient : IJobsClient
 {
     private const string Root = "api/v1/jobs";

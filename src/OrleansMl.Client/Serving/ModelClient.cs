@@ -51,8 +51,8 @@ public sealed class ModelClient : IModelClient
     private string? ExplainQuery { get; init; }
 
     /// <summary>
-    /// Returns a client for scoring files and datasets that include a ground-truth column. A model that was imported without column names
-    /// reads its inputs by position. Naming the ground-truth column keeps such a model from reading that column as an input.
+    /// Returns a client for scoring files and datasets that include a ground-truth column. Use it if the model was imported without column names.
+    /// Such a model reads columns by position, so it would otherwise mistake the ground truth for an input.
     /// </summary>
     /// <param name="column">The column with the true values.</param>
     public ModelClient WithTarget(string column) =>
@@ -67,8 +67,8 @@ public sealed class ModelClient : IModelClient
 
     /// <summary>
     /// Returns a client that scores files and datasets without recording their rows in monitoring or the payload log. Use this client for
-    /// rows that are not live traffic. Skipping monitoring requires the train permission. If the caller lacks the train permission, the
-    /// rows are still scored, but they are monitored. Predictions for inputs other than files and datasets are always monitored.
+    /// rows that are not live traffic. You need the <c>train</c> permission to skip monitoring. Without it, the rows are scored and monitored as usual.
+    /// Only files and datasets can skip monitoring.
     /// </summary>
     public ModelClient WithUnmonitoredTables() =>
         new(_transport, _inference, _models, Name, Reference)
@@ -81,7 +81,7 @@ public sealed class ModelClient : IModelClient
     IModelClient IModelClient.WithUnmonitoredTables() => WithUnmonitoredTables();
 
     /// <summary>
-    /// Returns a client that also explains each row of the files and datasets that it scores. A CSV result gains the columns
+    /// Returns a client that adds an explanation to each prediction when it scores a file or dataset. A CSV result gains the columns
     /// <c>explained_class</c> (for a classifier), <c>explained_value</c>, <c>base_value</c> and one <c>contribution_COLUMN</c> per input.
     /// </summary>
     /// <param name="explain">The explanation method and its options.</param>
@@ -184,7 +184,7 @@ public sealed class ModelClient : IModelClient
     /// <summary>
     /// Returns predictions together with their explanations. Each prediction gains the outputs <c>explanation_value</c>,
     /// <c>explanation_base</c> and <c>explanation_target</c>. Each feature's contribution is in an output named <c>explanation_FEATURE</c>.
-    /// A vector has one contribution per element, and an image has one per patch.
+    /// A vector feature gets one contribution per element, and an image gets one per patch.
     /// </summary>
     /// <exception cref="OrleansMlException">The prediction failed, or the explanation request is invalid or too expensive to compute (<c>invalid_input</c>).</exception>
     public Task<PredictionResponse> ExplainAsync(
@@ -203,7 +203,7 @@ public sealed class ModelClient : IModelClient
             );
     }
 
-    /// <summary>Computes interventional SHAP values: exactly for trees and linear models, and by sampling for others.</summary>
+    /// <summary>Computes interventional SHAP values. They are exact for tree and linear models, and estimated by sampling for other models.</summary>
     /// <param name="instances">The rows to explain.</param>
     /// <param name="background">The background data against which rows are explained: 1 to 1,000 rows, such as a random sample of the training data.</param>
     /// <param name="options">The output and the class to explain, or null to use the defaults.</param>

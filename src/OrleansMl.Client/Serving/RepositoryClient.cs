@@ -55,7 +55,7 @@ public sealed class RepositoryClient : IRepositoryClient
         CancellationToken cancellationToken = default
     ) => ChangeAsync(model, "unload", reference, cancellationToken);
 
-    /// <summary>Gets each model version's serving statistics, counted since the silos started and summed across silos.</summary>
+    /// <summary>Gets the serving statistics of each model version, summed over all silos. Each silo counts from the time it started.</summary>
     /// <param name="model">The model's name, or null for all models that have received requests.</param>
     /// <param name="reference">
     /// The version, given as a version number, an alias or <c>latest</c>. If no reference is given, the result covers all versions of the

@@ -19,7 +19,7 @@ public sealed class SchedulesClient : ISchedulesClient
     /// </param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the document may already have been saved.</param>
     /// <exception cref="OrleansMlException">
-    /// The document is invalid (<c>invalid_config</c>, with error locations), or the schedule's times or scoring job are invalid
+    /// The document is invalid (<c>invalid_config</c>, with error locations), or it specifies invalid run times or an invalid scoring job
     /// (<c>invalid_input</c>). The exception is also thrown if <paramref name="expected"/> is not the current revision (<c>conflict</c>) or
     /// the cluster does not respond.
     /// </exception>
@@ -40,7 +40,7 @@ public sealed class SchedulesClient : ISchedulesClient
     /// <param name="document">The schedule's definition as YAML or JSON.</param>
     /// <param name="count">The number of run times to preview, 1 to 100.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">The schedule's document, times or scoring job are invalid, or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">The schedule or its scoring job is invalid, or the cluster did not respond.</exception>
     public Task<SchedulePreview> ValidateAsync(
         string document,
         int count = 10,
@@ -104,7 +104,7 @@ public sealed class SchedulesClient : ISchedulesClient
     /// </summary>
     /// <param name="schedule">The schedule.</param>
     /// <param name="commandId">
-    /// An idempotency key: repeating an ID returns the original run. By default, the client generates an ID and reuses it when it retries
+    /// An ID that makes the call idempotent. A second call with the same ID returns the original run. By default, the client generates an ID and reuses it when it retries
     /// the request.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the schedule may already have run.</param>

@@ -47,7 +47,7 @@ public sealed partial class RunsClient : IRunsClient
             cancellationToken
         );
 
-    /// <summary>Submits a training run with options, such as a sanity check. The run is stored durably before the method returns.</summary>
+    /// <summary>Submits a training run with extra options, for example to run it as a sanity check. The run is stored durably before the method returns.</summary>
     /// <param name="yaml">The training configuration as YAML.</param>
     /// <param name="options">The options.</param>
     /// <param name="runId">
@@ -236,7 +236,7 @@ public sealed partial class RunsClient : IRunsClient
     ) => PostAsync(run, "cancel", cancellationToken);
 
     /// <summary>Queues a failed or cancelled run again, so that it resumes from its last checkpoint.</summary>
-    /// <exception cref="OrleansMlException">The run has neither failed nor been cancelled (<c>conflict</c>), the run does not exist, or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">The run is not in a failed or cancelled state (<c>conflict</c>), the run does not exist, or the cluster did not respond.</exception>
     public Task<TrainingRunSnapshot> ResumeAsync(
         TrainingRunId run,
         CancellationToken cancellationToken = default

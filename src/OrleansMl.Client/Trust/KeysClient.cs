@@ -59,7 +59,7 @@ public sealed class KeysClient : IKeysClient
                 cancellationToken
             );
 
-    /// <summary>Revokes an API key. The response reports the silos on which the revocation is already in effect.</summary>
+    /// <summary>Revokes an API key. The response shows on which silos the revocation is already in effect.</summary>
     /// <exception cref="OrleansMlException">The key does not exist, or the cluster did not respond.</exception>
     public Task<ApiKeyAnswer> RevokeAsync(
         string id,
@@ -86,10 +86,10 @@ public sealed class KeysClient : IKeysClient
                 cancellationToken
             );
 
-    /// <summary>Gets a key's usage today and this month, its limits and its remaining quota.</summary>
+    /// <summary>Gets an API key's limits, its remaining quota, and its usage for the current day and month.</summary>
     /// <param name="id">The key's ID, or null for the key that this client uses.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="OrleansMlException">The key does not exist, the caller's own key has no limits (<c>not_found</c>), or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">The key does not exist, or the cluster did not respond. You also get <c>not_found</c> if you request your own key's usage and that key has no limits.</exception>
     public Task<UsageAnswer> UsageAsync(
         string? id = null,
         CancellationToken cancellationToken = default
@@ -99,7 +99,7 @@ public sealed class KeysClient : IKeysClient
         ).GetAsync<UsageAnswer>(cancellationToken);
 
     /// <summary>Gets a page of the audit log, newest first.</summary>
-    /// <param name="actor">The exact name of the actor whose records are returned, or null for all actors.</param>
+    /// <param name="actor">Selects records by who performed the action. Pass the exact name, or null for everyone.</param>
     /// <param name="action">Selects the records whose action starts with this prefix, such as <c>model.alias</c>. Pass null for all actions.</param>
     /// <param name="subject">Selects the records whose resource starts with this prefix, such as <c>model/</c>. Pass null for all resources.</param>
     /// <param name="before">Selects the records that are older than the one with this ID. Pass null to start with the newest record.</param>

@@ -54,7 +54,7 @@ public sealed class ProjectsClient : IProjectsClient
             .With("commandId", NewCommand())
             .PutAsync<ProjectChangeResult>(GatewayContent.Json(quotas), cancellationToken);
 
-    /// <summary>Deletes a project that has no resources and no keys. The caller must be a cluster administrator.</summary>
+    /// <summary>Deletes a project that has no resources and no API keys. The caller must be a cluster administrator.</summary>
     /// <exception cref="OrleansMlException">The project does not exist, the project is not empty (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<ProjectChangeResult> DeleteAsync(
         string name,

@@ -26,8 +26,7 @@ public sealed class TokensClient : ITokensClient
 
     /// <summary>Rotates the key that signs tokens. Existing tokens remain valid until they expire. The caller must be an administrator.</summary>
     /// <exception cref="OrleansMlException">
-    /// The signing key was rotated moments ago (<c>conflict</c>), or the cluster did not respond. A conflict can mean that the client
-    /// retried a call that had already succeeded.
+    /// The signing key was rotated moments ago (<c>conflict</c>), or the cluster did not respond. You can also get a conflict if your own call succeeded and the client then retried it.
     /// </exception>
     public Task<ClusterKeyAnswer> RotateKeyAsync(CancellationToken cancellationToken = default) =>
         _transport

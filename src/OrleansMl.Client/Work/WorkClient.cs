@@ -11,7 +11,7 @@ public sealed class WorkClient : IWorkClient
     internal WorkClient(GatewayTransport transport) => _transport = transport;
 
     /// <summary>Submits a task. The task is stored durably before the method returns.</summary>
-    /// <param name="kind">The kind of task. You can submit only the kinds that are registered on the silos and open to clients.</param>
+    /// <param name="kind">The kind of task. It must be registered on the silos, and clients must be allowed to submit it.</param>
     /// <param name="document">The task's parameters as YAML or JSON. The available keys depend on the kind of task.</param>
     /// <param name="workId">
     /// The task's ID. Submitting the same ID and request again returns the existing task. By default, the client generates an ID and reuses
@@ -97,7 +97,7 @@ public sealed class WorkClient : IWorkClient
     ) => Path(work).Add("cancel").PostAsync<WorkSnapshot>(cancellationToken);
 
     /// <summary>Requeues a failed or cancelled task, which resumes from its checkpoint.</summary>
-    /// <exception cref="OrleansMlException">The task does not exist, the task has neither failed nor been cancelled (<c>conflict</c>), or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">The task does not exist, the task is not in a failed or cancelled state (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<WorkSnapshot> ResumeAsync(
         string work,
         CancellationToken cancellationToken = default

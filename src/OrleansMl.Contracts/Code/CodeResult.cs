@@ -22,7 +22,7 @@ public sealed record CodeResult
     public IReadOnlyDictionary<string, string> Datasets { get; init; } =
         new Dictionary<string, string>();
 
-    /// <summary>The environment in which the code ran: its name, launcher, and image or interpreter.</summary>
+    /// <summary>The environment in which the code ran. The text gives its name, how the code was launched, and the container image or interpreter.</summary>
     public string Environment { get; init; } = "";
 
     /// <summary>

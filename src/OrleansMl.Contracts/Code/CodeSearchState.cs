@@ -11,7 +11,7 @@ public sealed record CodeSearchState
     /// <summary>The metric to optimize.</summary>
     public required string Metric { get; init; }
 
-    /// <summary>Whether higher values of the search's metric are better.</summary>
+    /// <summary>Whether higher values of the objective metric are better.</summary>
     public required bool Maximize { get; init; }
 
     /// <summary>The trials, ordered by number.</summary>

@@ -15,13 +15,13 @@ public sealed record CodeTrial
     /// <summary>The trial's state.</summary>
     public CodeTrialPhase Phase { get; init; }
 
-    /// <summary>The value of the search's metric at the trial's last step; null if the trial reported no finite value.</summary>
+    /// <summary>The objective metric at the trial's last step; null if the trial reported no finite value.</summary>
     public double? Score { get; init; }
 
     /// <summary>The MLflow step at which <see cref="Score"/> was logged; null if the score did not come from MLflow.</summary>
     public long? Step { get; init; }
 
-    /// <summary>The ID of the MLflow run that logged the metric.</summary>
+    /// <summary>The ID of the MLflow run in which the trial logged its objective metric.</summary>
     public string? RunId { get; init; }
 
     /// <summary>The running time of the trial's task, in seconds.</summary>

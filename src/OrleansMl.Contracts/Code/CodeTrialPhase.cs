@@ -6,13 +6,13 @@ public enum CodeTrialPhase
     /// <summary>The trial is queued or running.</summary>
     Running,
 
-    /// <summary>The trial ran to its end and reported the metric.</summary>
+    /// <summary>The trial finished and reported its objective metric.</summary>
     Completed,
 
     /// <summary>The trial was stopped early because it was worse than most completed trials.</summary>
     Pruned,
 
-    /// <summary>The trial's code failed, or did not report a finite value of the metric.</summary>
+    /// <summary>The trial's code failed, or did not report a finite value for the objective metric.</summary>
     Failed,
 
     /// <summary>The search used up its time budget before the trial finished.</summary>

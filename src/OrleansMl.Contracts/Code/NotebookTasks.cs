@@ -7,8 +7,7 @@ public static class NotebookTasks
     public const string Kind = "notebook";
 
     /// <summary>
-    /// The name of the task's output file that contains the executed notebook. The file is saved even if the task fails, provided that a
-    /// Jupyter kernel was found.
+    /// The name of the task's output file that contains the executed notebook. A failed task also saves this file. The exception is a task that could not find a Jupyter kernel.
     /// </summary>
     public const string ExecutedFile = "outputs/executed.ipynb";
 }

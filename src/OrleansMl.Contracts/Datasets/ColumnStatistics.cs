@@ -48,14 +48,13 @@ public sealed record ColumnStatistics
     public bool ValuesTruncated { get; init; }
 
     /// <summary>
-    /// Points of the column's cumulative distribution, in ascending order. The last point holds the largest value and the total number of
-    /// values examined. For a vector column, only some elements of each row are examined. Quantiles are computed only for number, integer,
+    /// Points of the column's cumulative distribution, in ascending order. The last point gives the maximum and how many values were examined in total. For a vector column, only some elements of each row are examined. Quantiles are computed only for number, integer,
     /// date, image and vector columns. The list of quantiles is empty if the dataset has too many columns.
     /// </summary>
     [Id(9)]
     public IReadOnlyList<QuantilePoint> Quantiles { get; init; } = [];
 
-    /// <summary>The smallest value of an integer or date column as a string at full precision, such as <c>9007199254740993</c> or <c>2024-01-15</c>.</summary>
+    /// <summary>The exact minimum of an integer or date column. It is written as a string, such as <c>9007199254740993</c> or <c>2024-01-15</c>.</summary>
     [Id(10)]
     public string? MinimumText { get; init; }
 

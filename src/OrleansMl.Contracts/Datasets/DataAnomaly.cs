@@ -28,7 +28,7 @@ public sealed record DataAnomaly
     [Id(4)]
     public double? Limit { get; init; }
 
-    /// <summary>Examples of the anomalous values, each with its location in the data if the location is known.</summary>
+    /// <summary>Examples of the anomalous values, with their locations where known.</summary>
     [Id(5)]
     public IReadOnlyList<string> Examples { get; init; } = [];
 

@@ -11,13 +11,13 @@ public sealed record DataReport
     /// <summary>The dataset version that the new rows were compared with, or null if there was no version to compare with.</summary>
     public DatasetVersionId? Against { get; init; }
 
-    /// <summary>The number of rows that were validated. Validation covers only the rows that the version added.</summary>
+    /// <summary>The number of rows that were validated. Only the rows that are new in this dataset version are validated.</summary>
     public required long Rows { get; init; }
 
     /// <summary>Whether at least one anomaly blocks the validated rows from being used.</summary>
     public bool IsBlocked => Anomalies.Any(anomaly => anomaly.Blocks);
 
-    /// <summary>The reason why the rows must not be used; null if no anomaly blocks them.</summary>
+    /// <summary>The reason why the data failed validation, or null if it passed.</summary>
     public string? Refusal =>
         IsBlocked
             ? string.Join(
@@ -26,7 +26,7 @@ public sealed record DataReport
             )
             : null;
 
-    /// <summary>The anomalies that validation found. Anomalies that block the rows are listed first.</summary>
+    /// <summary>The anomalies that validation found. Blocking anomalies are listed before warnings.</summary>
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
     /// <summary>The distance between each column's new and previous distributions. The <see cref="UncheckedColumns"/> have no entry.</summary>
@@ -39,7 +39,7 @@ public sealed record DataReport
     public IReadOnlyList<string> UncheckedColumns { get; init; } = [];
 
     /// <summary>
-    /// A sentence that names the first ten <see cref="UncheckedColumns"/> and says why they were not checked for drift. The note is null if
+    /// A note that explains why some columns were not checked for drift. It names up to ten of the <see cref="UncheckedColumns"/>. The note is null if
     /// no columns were skipped.
     /// </summary>
     public string? Note =>

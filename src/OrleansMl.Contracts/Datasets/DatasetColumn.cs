@@ -34,7 +34,7 @@ public sealed record DatasetColumn
     [Id(4)]
     public IReadOnlyList<string> TruthWords { get; init; } = [];
 
-    /// <summary>The feature from the feature store that was joined to create this column. The value is null for the table's own columns.</summary>
+    /// <summary>The feature that this column holds, if the column was joined in from the feature store. Otherwise, the value is null.</summary>
     [Id(5)]
     public FeatureOrigin? Feature { get; init; }
 

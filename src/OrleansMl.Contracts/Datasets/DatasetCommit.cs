@@ -46,7 +46,7 @@ public sealed record DatasetCommit
     [Id(8)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The parsing options that this import used, such as the decimal mark. Later appends use the stored parsing options as defaults.</summary>
+    /// <summary>The parsing options that this import used, such as the decimal mark. These options become the defaults when you append more data.</summary>
     [Id(9)]
     public TableOptions? Form { get; init; }
 
@@ -61,8 +61,7 @@ public sealed record DatasetCommit
     public DatasetEvents? Events { get; init; }
 
     /// <summary>
-    /// How many existing shards (data files) this commit replaces. For example, 2 replaces the last two shards of the parent version. Their
-    /// rows move into the new shards, together with the appended rows.
+    /// How many existing shards (data files) this commit replaces. For example, a value of 2 replaces the last two shards of the parent version. The new shards then hold the rows of those two shards and the appended rows.
     /// </summary>
     [Id(12)]
     public int Rewrites { get; init; }
@@ -80,15 +79,14 @@ public sealed record DatasetCommit
 
     /// <summary>
     /// Marks a commit that removes or restores existing rows, for example after a version is blocked. In such a commit,
-    /// <see cref="NewShards"/> lists every shard (data file) of the new version. A shard that already has a nonzero
-    /// <see cref="DatasetShard.SinceVersion"/> keeps it. Set <see cref="AppendTo"/> to the newest version, or to null if all versions are
+    /// <see cref="NewShards"/> lists every shard (data file) of the new version. The commit does not overwrite a shard's <see cref="DatasetShard.SinceVersion"/> if that value is already set. Set <see cref="AppendTo"/> to the newest version, or to null if all versions are
     /// blocked.
     /// </summary>
     [Id(20)]
     public DatasetRevision? Revision { get; init; }
 
     /// <summary>
-    /// The columns that look like personal data or were treated as such. The list covers the whole version, including inherited rows. The
+    /// The columns that look like personal data or were treated as such. The list is based on all rows, including those carried over from earlier versions. The
     /// list is null if the new rows were not checked for personal data.
     /// </summary>
     [Id(40)]

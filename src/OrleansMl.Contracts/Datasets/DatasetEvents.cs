@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>The event topic that a dataset ingests, and the position up to which the dataset has read that topic.</summary>
+/// <summary>The event topic that feeds a dataset, and how far that topic has been read.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetEvents")]
 public sealed record DatasetEvents

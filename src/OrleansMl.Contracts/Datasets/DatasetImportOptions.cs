@@ -53,8 +53,7 @@ public sealed record DatasetImportOptions
     public bool Reuse { get; init; }
 
     /// <summary>
-    /// The default action for columns that look like personal data: drop, pseudonymize or keep. If the default action is to pseudonymize,
-    /// free-text columns are redacted instead. If no default action is set, the import only warns about personal data.
+    /// The default action for columns that look like personal data: drop, pseudonymize or keep. If you choose to pseudonymize, free-text columns are redacted instead. If you set no action, the import only warns about personal data.
     /// <see cref="PersonalColumns"/> overrides the default action for individual columns.
     /// </summary>
     [Id(40)]

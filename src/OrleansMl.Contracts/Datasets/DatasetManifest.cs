@@ -61,7 +61,7 @@ public sealed record DatasetManifest
     [Id(11)]
     public IReadOnlyList<string> Reading { get; init; } = [];
 
-    /// <summary>The parsing options that the import used, such as the decimal mark. Later appends use the stored parsing options as defaults.</summary>
+    /// <summary>The parsing options that the import used, such as the decimal mark. These options become the defaults when you append more data.</summary>
     [Id(12)]
     public TableOptions? Form { get; init; }
 
@@ -75,11 +75,11 @@ public sealed record DatasetManifest
     [Id(14)]
     public DatasetEvents? Events { get; init; }
 
-    /// <summary>The anomalies found by validating the new rows before import. <see cref="DatasetSnapshot.Verdicts"/> shows whether the version is currently blocked.</summary>
+    /// <summary>The anomalies that validation found in this version's new rows. <see cref="DatasetSnapshot.Verdicts"/> shows whether the version is currently blocked.</summary>
     [Id(15)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 
-    /// <summary>The columns that look like personal data or were treated as personal data. The list is null if no column was flagged or treated.</summary>
+    /// <summary>The columns that look like personal data or were treated as personal data. The list is null if there are no such columns.</summary>
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PersonalColumn>? PersonalData { get; init; }

@@ -8,7 +8,7 @@ namespace OrleansMl.Contracts.Datasets;
 [Alias("oml.DatasetOrigin")]
 public sealed record DatasetOrigin
 {
-    /// <summary>A SHA-256 hash of the import's files, its options and the version of the import code. Identical imports have the same hash.</summary>
+    /// <summary>A SHA-256 hash that covers the source files, the import options and the importer's version. Identical imports have the same hash.</summary>
     [Id(0)]
     public required string Hash { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets;
 
-/// <summary>Marks a commit that rearranges previously imported rows, for example to restore the rows of a version that has been unblocked.</summary>
+/// <summary>Marks a dataset change that rearranges rows that were already imported. For example, unblocking a version puts its rows back into the dataset.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetRevision")]
 public sealed record DatasetRevision

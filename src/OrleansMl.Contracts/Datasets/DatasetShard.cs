@@ -4,8 +4,8 @@ namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>
 /// One Parquet file that holds rows of a dataset. The file's last column, <c>__split</c> (INT32), gives each row's split: 0 for train, 1
-/// for validation and 2 for test. A shard that was imported from text files records each row's line number in <c>__line</c> (INT64) and its
-/// source file in <c>__file</c> (STRING). The columns <c>__line</c> and <c>__file</c> come before <c>__split</c>.
+/// for validation and 2 for test. Data that was imported from text files has two more columns before <c>__split</c>.
+/// <c>__line</c> (INT64) is the row's line number, and <c>__file</c> (STRING) is its source file.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.DatasetShard")]
@@ -28,15 +28,14 @@ public sealed record DatasetShard
     public required int SinceVersion { get; init; }
 
     /// <summary>
-    /// Applies only to datasets that were created by joining features to a source dataset. The value is the source version in which this
-    /// shard's rows first appeared.
+    /// The version of the source dataset in which this shard's rows first appeared. It is set only if this dataset is the result of a feature join.
     /// </summary>
     [Id(10)]
     public int? SourceVersion { get; init; }
 
     /// <summary>
-    /// The dataset version in which the shard's rows were originally imported. Null means the same as <see cref="SinceVersion"/>. The two
-    /// differ when rows were blocked and later restored in a newer version.
+    /// The dataset version in which the shard's rows were originally imported. If null, use <see cref="SinceVersion"/>.
+    /// The two properties differ if the rows were blocked and later restored in a newer version.
     /// </summary>
     [Id(20)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -44,7 +43,7 @@ public sealed record DatasetShard
 
     /// <summary>
     /// The units, such as <c>kg</c>, that an appended file used for its columns. A column is listed only if its unit differs from
-    /// <see cref="DatasetColumn.Unit"/>. An empty string means that the column's appended numbers had no unit. The dictionary is null if no
+    /// <see cref="DatasetColumn.Unit"/>. An empty string means that the file had plain numbers in that column, with no unit. The dictionary is null if no
     /// column's unit differs.
     /// </summary>
     [Id(30)]

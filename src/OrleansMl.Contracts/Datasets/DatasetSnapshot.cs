@@ -32,7 +32,7 @@ public sealed record DatasetSnapshot
     [Id(5)]
     public string? Expectations { get; init; }
 
-    /// <summary>The decision to block or accept each version that was validated.</summary>
+    /// <summary>For each validated version, whether it was accepted or blocked.</summary>
     [Id(6)]
     public IReadOnlyList<DatasetVerdict> Verdicts { get; init; } = [];
 

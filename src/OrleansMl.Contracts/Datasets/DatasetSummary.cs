@@ -38,7 +38,7 @@ public sealed record DatasetSummary
     /// <summary>When the latest version was created.</summary>
     public required DateTimeOffset UpdatedAt { get; init; }
 
-    /// <summary>Whether the dataset is private. For a private dataset, <see cref="Rows"/> is the public row count from its privacy policy, and sizes are omitted.</summary>
+    /// <summary>Whether the dataset is private. If so, the summary omits sizes, and <see cref="Rows"/> shows the row count that the dataset's privacy policy makes public.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrivate { get; init; }
 

@@ -16,7 +16,7 @@ public sealed record DatasetVerdict
     [Id(1)]
     public required bool IsBlocked { get; init; }
 
-    /// <summary>The anomalies that validation found. Anomalies that block the version are listed first.</summary>
+    /// <summary>The anomalies that validation found. Blocking anomalies are listed before warnings.</summary>
     [Id(2)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 

@@ -17,7 +17,7 @@ public sealed record FeatureJoinSummary
     [Id(1)]
     public long PointInTimeRows { get; init; }
 
-    /// <summary>The number of rows that received the latest feature values, because the input had no time column.</summary>
+    /// <summary>The number of rows that were joined with the latest feature values instead of point-in-time values. This happens if the input has no time column.</summary>
     [Id(2)]
     public long LatestRows { get; init; }
 
@@ -46,13 +46,13 @@ public sealed record FeatureJoinSummary
 
     /// <summary>
     /// The values that were imputed for missing features in a single prediction request, by column name. This property is not used when you
-    /// score a whole table. In that case, the features are reported along with all other imputed columns.
+    /// score a whole table. For a table, imputed features are reported in the same way as any other imputed column.
     /// </summary>
     [Id(10)]
     public IReadOnlyDictionary<string, string>? ImputedValues { get; init; }
 
     /// <summary>
-    /// The entity keys that a prediction request omitted or left empty. A key is listed only if its row ended up with missing features. The
+    /// The entity keys that a prediction request omitted or left empty. Keys are reported only for rows that ended up with missing features. The
     /// list is null if no entity key was missing.
     /// </summary>
     [Id(11)]

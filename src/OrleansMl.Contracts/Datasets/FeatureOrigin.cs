@@ -1,8 +1,7 @@
 namespace OrleansMl.Contracts.Datasets;
 
 /// <summary>
-/// The feature in the feature store that supplies a column or model input. A prediction request may omit a feature's value and send the
-/// entity keys instead, so that the server looks the value up.
+/// The feature in the feature store that supplies a column or model input. A prediction request can send the entity keys instead of the feature's value. The server then looks up the value.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeatureOrigin")]
@@ -21,7 +20,7 @@ public sealed record FeatureOrigin
     public required IReadOnlyList<string> Keys { get; init; }
 
     /// <summary>
-    /// The column that holds each training row's event time. The column is set only if the feature view is computed from the training rows
+    /// The column that holds each training row's event time. This property is set only if the feature view is computed from the training rows
     /// themselves. In that case, a row's own label could leak into its features. To prevent the leak, the join reads only events that
     /// happened before the row's event time.
     /// </summary>

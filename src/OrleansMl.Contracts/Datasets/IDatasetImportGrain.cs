@@ -21,18 +21,17 @@ public interface IDatasetImportGrain : IGrainWithStringKey
     const int MaxChunkBytes = 2 << 20;
 
     /// <summary>
-    /// Stores a chunk of a file and returns the chunk's ID. A chunk ID is valid only for this dataset. Once an import has used the chunk
-    /// and ended, the ID expires.
+    /// Stores a chunk of a file and returns the chunk's ID. A chunk ID is valid only for this dataset. The ID expires at the end of the import that uses the chunk.
     /// </summary>
     /// <param name="chunk">The next part of a file, from 1 to <see cref="MaxChunkBytes"/> bytes long. A file can be split into chunks at any position.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidInputException">The chunk is empty or too large, or the key is not a valid dataset name.</exception>
+    /// <exception cref="InvalidInputException">The chunk is empty or too large, or the grain key is not a valid dataset name.</exception>
     [Alias("Upload")]
     [ClientAccess(Permission.Train, ClientScope.None, Action = "dataset.upload", Kind = "dataset")]
     Task<ArtifactId> UploadAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Submits an import, and returns after the submission has been stored durably. Repeating the same submission returns the existing
+    /// Submits an import. The request is stored durably before the method returns. Repeating the same submission returns the existing
     /// import. To restart an import that failed or was cancelled, upload its chunks again before you resubmit it.
     /// </summary>
     /// <param name="files">The files, all in the same format.</param>

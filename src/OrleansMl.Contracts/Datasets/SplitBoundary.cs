@@ -9,8 +9,7 @@ namespace OrleansMl.Contracts.Datasets;
 /// in microseconds since 1970-01-01.
 /// </param>
 /// <param name="Group">
-/// The cutoff for groups of rows, such as all rows of one customer. Each group is hashed to a number from 0 to 1. If several groups start
-/// at the same time, their hashes determine their order.
+/// The cutoff for groups of rows, such as all rows of one customer. Each group is hashed to a number from 0 to 1. The hash breaks ties between groups whose earliest rows have the same timestamp.
 /// </param>
 [GenerateSerializer, Immutable]
 [Alias("oml.SplitBoundary")]

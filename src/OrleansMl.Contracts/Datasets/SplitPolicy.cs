@@ -14,8 +14,7 @@ public sealed record SplitPolicy
     public long Seed { get; init; } = 42;
 
     /// <summary>
-    /// The fraction of rows used for validation, at least 0 and below 1. If the source data comes with its own test set, the fraction
-    /// applies to the remaining rows.
+    /// The fraction of rows used for validation, at least 0 and below 1. If the source data comes with its own test set, this is a fraction of the non-test rows.
     /// </summary>
     [Id(2)]
     public double Validation { get; init; } = 0.1;
@@ -50,8 +49,7 @@ public sealed record SplitPolicy
     public string? Group { get; init; }
 
     /// <summary>
-    /// The boundary at which the training split ends, if the dataset is split by time or by group. The importer computes the boundary and
-    /// ignores any value given in a request.
+    /// The boundary at which the training split ends, if the dataset is split by time or by group. The importer computes this boundary, so any value that you set is ignored.
     /// </summary>
     [Id(8)]
     public SplitBoundary? TrainUntil { get; init; }

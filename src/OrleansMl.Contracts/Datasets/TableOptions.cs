@@ -41,8 +41,7 @@ public sealed record TableOptions
 
     /// <summary>
     /// Additional strings that mark a missing value in any column. The default markers, such as <c>NA</c>, <c>N/A</c>, <c>NULL</c> and
-    /// <c>-</c>, apply to number, date and boolean columns. Text columns have a shorter list of default markers, because some markers could
-    /// be real text.
+    /// <c>-</c>, apply to number, date and boolean columns. Text columns recognize fewer markers by default, because such strings can be valid text.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<string>? Missing { get; init; }

@@ -2,7 +2,7 @@ namespace OrleansMl.Contracts.Documents;
 
 /// <summary>
 /// Maps a property to a key of a YAML or JSON document. The parser, the JSON Schema and the reference pages are generated from these
-/// attributes. The property's initializer is the key's default, and the C# modifier <c>required</c> makes the key mandatory. You can also
+/// attributes. The property's initial value becomes the default. The C# modifier <c>required</c> makes the key mandatory. You can also
 /// put the attribute on a type that represents a section of the document. The section then gets a mandatory boolean key, such as
 /// <c>enabled</c>, that turns it on or off.
 /// </summary>
@@ -23,18 +23,17 @@ public sealed class KeyAttribute(string text) : Attribute
     public string? Unset { get; init; }
 
     /// <summary>
-    /// Restricts the key to certain types of section, listed with spaces between them. For example, <c>adam adamw</c> allows a key only for
+    /// A space-separated list of the section types in which the key is allowed. For example, <c>adam adamw</c> allows a key only for
     /// those two optimizers. A section's type is the value of its first key, which is usually <c>type</c>. If null, the key is allowed in
     /// sections of every type.
     /// </summary>
     public string? For { get; init; }
 
-    /// <summary>Whether the key is mandatory wherever <see cref="For"/> allows it.</summary>
+    /// <summary>Whether the key is mandatory. If <see cref="For"/> lists section types, the key is mandatory only in those types.</summary>
     public bool Required { get; init; }
 
     /// <summary>
-    /// Whether the key can be set to <c>none</c> to turn off its whole section. If so, <c>none</c> is also the default. This setting
-    /// applies only to the first key of a section.
+    /// Whether the key can be set to <c>none</c> to turn off its whole section. If so, <c>none</c> is also the default. Only a section's first key, which selects the section's type, supports this.
     /// </summary>
     public bool OrNone { get; init; }
 

@@ -1,8 +1,7 @@
 namespace OrleansMl.Contracts.Experiments;
 
 /// <summary>
-/// A run in an experiment. The run was either logged by an MLflow client, or is one of the cluster's own training runs, hyperparameter
-/// searches or trials.
+/// A run in an experiment. MLflow clients can log runs. The cluster's own training runs, hyperparameter searches and trials also appear as runs.
 /// </summary>
 public sealed record ExperimentRun
 {
@@ -18,7 +17,7 @@ public sealed record ExperimentRun
     /// <summary>The run's status: <c>scheduled</c>, <c>running</c>, <c>finished</c>, <c>failed</c> or <c>killed</c>.</summary>
     public required string Status { get; init; }
 
-    /// <summary>When the run started; null if its client sent no valid time.</summary>
+    /// <summary>The run's start time, or null if the tracking client did not report a valid one.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
     /// <summary>When the run ended; null if the run has not ended yet.</summary>

@@ -7,14 +7,12 @@ public sealed record ExperimentRunTable
     public required IReadOnlyList<ExperimentRun> Runs { get; init; }
 
     /// <summary>
-    /// The names of the parameters that differ between the table's runs, including parameters that some runs lack. Parameters that the
-    /// query sorts or filters by are listed first.
+    /// The names of the parameters that differ between the table's runs, including parameters that some runs lack. The list starts with the parameters used for sorting or filtering.
     /// </summary>
     public required IReadOnlyList<string> DifferingParams { get; init; }
 
     /// <summary>
-    /// The names of all metrics that the table's runs have logged. Metrics that the query sorts or filters by are listed first, followed by
-    /// metrics on held-out data.
+    /// The names of all metrics that the table's runs have logged. The list starts with the metrics used for sorting or filtering. Metrics on held-out data come next.
     /// </summary>
     public required IReadOnlyList<string> Metrics { get; init; }
 

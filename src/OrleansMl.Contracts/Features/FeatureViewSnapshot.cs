@@ -53,14 +53,14 @@ public sealed record FeatureViewSnapshot
     public string SavedBy { get; init; } = "";
 
     /// <summary>
-    /// If this view is derived from a model or another view, this property gives the version of that source. The source version is pinned
+    /// The version of the model or feature view from which this view is derived. That version is pinned
     /// when you save this view. The value is null if the source is a table.
     /// </summary>
     [Id(12)]
     public string? Of { get; init; }
 
     /// <summary>
-    /// The published data from which the view's features are served. Null if the view is not published yet, or if its features are computed
+    /// The precomputed feature values that the view serves. Null if the view is not published yet, or if its features are computed
     /// on demand.
     /// </summary>
     [Id(11)]

@@ -36,7 +36,7 @@ public interface IFeatureViewGrain : IGrainWithStringKey
     Task<FeatureViewSnapshot?> GetAsync(int? version, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Reads the feature values of the requested entities, from this feature view or any other. The read runs on the silo that hosts this
+    /// Reads the feature values of the requested entities. The request may also name features of other feature views. The read runs on the silo that hosts this
     /// grain.
     /// </summary>
     /// <exception cref="InvalidInputException">A requested feature or entity key does not exist.</exception>

@@ -1,20 +1,18 @@
 namespace OrleansMl.Contracts.Features;
 
-/// <summary>The published data from which a feature view is served.</summary>
+/// <summary>The precomputed feature values that a feature view serves.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PublishedFeatures")]
 public sealed record PublishedFeatures
 {
     /// <summary>
-    /// The feature store's snapshot number when this data was published. Publishing any view increases the store's snapshot number, so
-    /// later reads may report a higher one.
+    /// The feature store's snapshot number when this data was published. The number increases whenever any feature view is published, so a later read may report a higher number.
     /// </summary>
     [Id(0)]
     public required long Snapshot { get; init; }
 
     /// <summary>
-    /// The dataset version from which the features were computed, as <c>name@version</c>. If the view reads from an event topic, its
-    /// features also include newer events that are not yet in this version.
+    /// The dataset version from which the features were computed, as <c>name@version</c>. If the feature view reads from an event topic, the features also reflect events that are newer than this dataset version.
     /// </summary>
     [Id(1)]
     public string Dataset { get; init; } = "";

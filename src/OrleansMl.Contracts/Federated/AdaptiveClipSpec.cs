@@ -14,8 +14,8 @@ public sealed record AdaptiveClipSpec
     public double Quantile { get; init; } = 0.5;
 
     /// <summary>
-    /// The rate at which the clipping norm adapts. A higher rate changes the norm faster. After each round, the norm is multiplied by
-    /// exp(rate × gap). The gap is the target fraction of unclipped updates minus the observed fraction.
+    /// The rate at which the clipping norm adapts. A higher rate changes the norm faster. After each round, the server observes what fraction of the updates needed no clipping.
+    /// It then multiplies the norm by exp(rate × (target fraction − observed fraction)).
     /// </summary>
     [Id(1)]
     [Key("The rate at which the clipping norm (clip) adapts.")]
@@ -23,12 +23,12 @@ public sealed record AdaptiveClipSpec
     public double Rate { get; init; } = 0.2;
 
     /// <summary>
-    /// The standard deviation of the noise that is added to the count of unclipped updates. A value of 0 sets the standard deviation to
-    /// 1/20 of the cohort size.
+    /// Adaptive clipping counts the updates that needed no clipping, and adds noise to that count. This value is the standard deviation
+    /// of the noise. Set it to 0 to use 1/20 of the cohort size.
     /// </summary>
     [Id(2)]
     [Key(
-        "Standard deviation of the noise added to the count of unclipped updates. If set to 0, the standard deviation is 1/20 of the cohort size."
+        "Adaptive clipping counts the updates that needed no clipping, and adds noise to that count. This value is the standard deviation of the noise. Set it to 0 to use 1/20 of the cohort size."
     )]
     [Range(0, 1_000_000)]
     public double CountNoise { get; init; }

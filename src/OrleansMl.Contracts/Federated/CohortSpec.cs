@@ -8,12 +8,11 @@ namespace OrleansMl.Contracts.Federated;
 public sealed record CohortSpec
 {
     /// <summary>
-    /// Selects devices by their labels. For each label, list the values that you accept. A device is eligible only if it matches on every
-    /// listed label. If no labels are listed, all devices are eligible.
+    /// Selects devices by their labels. For each label, list the values that you accept. A device must match all of these labels to be eligible. If no labels are listed, all devices are eligible.
     /// </summary>
     [Id(0)]
     [Key(
-        "Selects devices by their labels. For each label, list the values that you accept. A device is eligible only if it matches on every listed label.",
+        "Selects devices by their labels. For each label, list the values that you accept. A device must match all of these labels to be eligible.",
         Unset = "every device"
     )]
     [Count(1, 50, Keys = "labels", MostEach = 1_000)]

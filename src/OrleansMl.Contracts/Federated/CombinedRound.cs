@@ -51,14 +51,13 @@ public sealed record CombinedRound
 
     /// <summary>
     /// A file with only the model's weights. By contrast, <see cref="Base"/> can also contain extra tensors, such as SCAFFOLD's control
-    /// variate. The value is null if there are no extra tensors, or if this round does not register a model version.
+    /// variate. This separate file is written only when a round has such tensors and registers a model version. Otherwise, the value is null.
     /// </summary>
     [Id(9)]
     public ArtifactId? Weights { get; init; }
 
     /// <summary>
-    /// The individual models of a job that trains several models. The list of models is empty unless this round registers or evaluates
-    /// them. In a job with several models, <see cref="Onnx"/> and <see cref="Weights"/> describe the first model. <see cref="Evaluations"/>
+    /// The individual models of a job that trains several models. The list is filled only in rounds in which the models are registered or evaluated. In a job with several models, <see cref="Onnx"/> and <see cref="Weights"/> describe the first model. <see cref="Evaluations"/>
     /// describes the model with the lowest loss.
     /// </summary>
     [Id(10)]

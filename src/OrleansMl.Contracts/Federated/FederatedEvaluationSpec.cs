@@ -20,8 +20,7 @@ public sealed record FederatedEvaluationSpec
     public int Every { get; init; } = 1;
 
     /// <summary>
-    /// The number of rounds between evaluations on the devices, or 0 to disable them. In those rounds, each device first evaluates the
-    /// model that it received, and then trains.
+    /// The number of rounds between evaluations on the devices, or 0 to disable them. In an evaluation round, each device evaluates the model before training it.
     /// </summary>
     [Id(3)]
     public int DevicesEvery { get; init; }

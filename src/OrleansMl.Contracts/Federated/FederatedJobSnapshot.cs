@@ -56,11 +56,11 @@ public sealed record FederatedJobSnapshot
     [Id(11)]
     public ModelVersionId? Version { get; init; }
 
-    /// <summary>Whether the job will pause after the open round.</summary>
+    /// <summary>Whether the job will pause when the current round ends.</summary>
     [Id(12)]
     public bool PauseRequested { get; init; }
 
-    /// <summary>The reason why the job failed, or why it finished successfully before its last round.</summary>
+    /// <summary>The reason why the job failed. If the job succeeded but stopped early, the text explains the early stop.</summary>
     [Id(13)]
     public string? Error { get; init; }
 

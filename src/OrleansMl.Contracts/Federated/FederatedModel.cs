@@ -12,7 +12,7 @@ public sealed record FederatedModel
     public ModelVersionId? Start { get; init; }
 
     /// <summary>
-    /// The training configuration for the initial model. That model is trained in a run named <c>JOB-start</c>, where <c>JOB</c> is the job's name.
+    /// The training configuration for the initial model. The training run is named after the job, with the suffix <c>-start</c>.
     /// </summary>
     [Id(1)]
     public string? Config { get; init; }

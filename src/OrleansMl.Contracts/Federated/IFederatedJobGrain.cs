@@ -39,7 +39,7 @@ public interface IFederatedJobGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Pauses the job after the open round ends.</summary>
+    /// <summary>Pauses the job after the current round ends.</summary>
     /// <exception cref="NotFoundException">The job does not exist.</exception>
     /// <exception cref="ConflictException">The job has ended.</exception>
     [ClientAccess(

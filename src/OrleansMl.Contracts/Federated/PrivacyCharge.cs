@@ -18,8 +18,8 @@ public sealed record PrivacyCharge
     public required long Rounds { get; init; }
 
     /// <summary>
-    /// The probability that a round gives a device no privacy amplification, from 0 to 1. Sampling normally amplifies privacy by hiding
-    /// whether a device took part. That protection is lost if the round needed this very device to reach its minimum size. The probability
+    /// The probability, from 0 to 1, that a device does not benefit from privacy amplification in a round. Sampling normally amplifies privacy by hiding
+    /// whether a device took part. A device loses that protection if the round would have had too few devices without it. The probability
     /// is averaged over the rounds.
     /// </summary>
     [Id(3)]

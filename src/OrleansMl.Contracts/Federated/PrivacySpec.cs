@@ -16,10 +16,10 @@ public sealed record PrivacySpec
     [Words("none", "central", "local")]
     public PrivacyKind Type { get; init; }
 
-    /// <summary>The privacy budget ε. The job ends before any round that would exceed the privacy budget.</summary>
+    /// <summary>The privacy budget ε. The job ends if the next round would exceed it.</summary>
     [Id(1)]
     [Key(
-        "The privacy budget. The job ends before any round that would exceed the budget.",
+        "The privacy budget. The job ends if the next round would exceed it.",
         For = "central local"
     )]
     [Range(0, 1_000, Above = true)]

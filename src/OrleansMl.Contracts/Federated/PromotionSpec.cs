@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Federated;
 
-/// <summary>The rules for moving an alias to a model version that a federated job has registered.</summary>
+/// <summary>The rules for promoting the model versions that a federated job produces. Promoting a version points an alias at it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PromotionSpec")]
 public sealed record PromotionSpec

@@ -59,17 +59,17 @@ public sealed record RoundRecord
     public IReadOnlyDictionary<string, int> Steps { get; init; } = new Dictionary<string, int>();
 
     /// <summary>
-    /// If the job trains several models, this list holds the version that the round registered for each. <see cref="Version"/> is the first
+    /// The model versions registered in this round, one per model. The list applies to jobs that train several models. <see cref="Version"/> is the first
     /// entry of <c>Versions</c>.
     /// </summary>
     [Id(12)]
     public IReadOnlyList<ModelVersionId> Versions { get; init; } = [];
 
-    /// <summary>The bytes of weights that devices downloaded, as reported by gateways.</summary>
+    /// <summary>The total size in bytes of the weights that devices downloaded, as reported by gateways.</summary>
     [Id(13)]
     public long BytesDown { get; init; }
 
-    /// <summary>The bytes of updates that devices sent, including rejected updates.</summary>
+    /// <summary>The total size in bytes of the updates that devices sent, including rejected updates.</summary>
     [Id(14)]
     public long BytesUp { get; init; }
 }

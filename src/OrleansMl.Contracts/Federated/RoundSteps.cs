@@ -1,7 +1,7 @@
 namespace OrleansMl.Contracts.Federated;
 
 /// <summary>
-/// The stable names of the steps that a device goes through in a round, as used in <see cref="RoundRecord.Steps"/>. A device that reaches
+/// The steps that a device goes through in a round. These names are stable, and appear in <see cref="RoundRecord.Steps"/>. A device that reaches
 /// one step but not the next has dropped out of the round.
 /// </summary>
 public static class RoundSteps
@@ -18,14 +18,14 @@ public static class RoundSteps
     /// <summary>Secure aggregation: the device sent its encrypted secret shares.</summary>
     public const string Shares = "shares";
 
-    /// <summary>The server received the device's complete update, whether or not it then accepted the update.</summary>
+    /// <summary>The server received the device's complete update. Rejected updates also reach this step.</summary>
     public const string Sent = "sent";
 
     /// <summary>The device's update was accepted.</summary>
     public const string Update = "update";
 
     /// <summary>
-    /// The device signed the list of devices whose updates the server received. The consistency step occurs only in secure aggregation with
+    /// The server listed the devices that had delivered an update, and the device signed that list. The consistency step occurs only in secure aggregation with
     /// the <see cref="SecureMode.Active"/> threat model.
     /// </summary>
     public const string Consistency = "consistency";
@@ -36,7 +36,7 @@ public static class RoundSteps
     /// </summary>
     public const string Unmask = "unmask";
 
-    /// <summary>All steps in order. A round has only the steps that its job requires.</summary>
+    /// <summary>All possible steps of a federated round, in order. Steps that a job does not need are skipped.</summary>
     public static IReadOnlyList<string> InOrder { get; } =
     [Task, Weights, Keys, Shares, Sent, Update, Consistency, Unmask];
 }

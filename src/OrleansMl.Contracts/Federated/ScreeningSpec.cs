@@ -30,12 +30,13 @@ public sealed record ScreeningSpec
     public double OutlierFactor { get; init; }
 
     /// <summary>
-    /// Rejects an update whose cosine similarity to the previous round's weight change is below this value. A value of −1 disables the
+    /// Rejects updates that point away from the direction in which the global model moved in the previous round.
+    /// The value is the minimum cosine similarity. A value of −1 disables the
     /// cosine check.
     /// </summary>
     [Id(3)]
     [Key(
-        "Rejects updates whose cosine similarity to the previous round's weight change is below this value. Set to -1 to disable the check."
+        "Rejects updates that point away from the direction in which the global model moved in the previous round. The value is the minimum cosine similarity. Set to -1 to disable the check."
     )]
     [Range(-1, 1)]
     public double MinCosine { get; init; } = -1;
@@ -52,11 +53,11 @@ public sealed record ScreeningSpec
     public double MaxLossRatio { get; init; }
 
     /// <summary>
-    /// A device is blocked once this many of its updates are rejected within 30 days. A rejection counts only if the update's content was at fault.
+    /// A device is blocked once this many of its updates are rejected within 30 days. Only rejections for bad content, such as NaN values or an excessive norm, are counted.
     /// </summary>
     [Id(5)]
     [Key(
-        "A device is blocked once this many of its updates are rejected within 30 days. A rejection counts only if the update's content was at fault."
+        "A device is blocked once this many of its updates are rejected within 30 days. Only rejections for bad content, such as NaN values or an excessive norm, are counted."
     )]
     [Range(1, 1_000)]
     public int QuarantineAfter { get; init; } = 3;

@@ -37,7 +37,7 @@ public sealed record SecureSpec
 
     /// <summary>The number of quantization levels per value.</summary>
     [Id(3)]
-    [Key("The number of quantization levels per value.")]
+    [Key("Each element of an update is quantized to this many levels.")]
     [Range(4, 1 << 24)]
     public int Levels { get; init; } = 65_536;
 
@@ -49,16 +49,16 @@ public sealed record SecureSpec
 
     /// <summary>The maximum duration of a protocol step.</summary>
     [Id(5)]
-    [Key("The maximum duration of a protocol step.", Name = "step_seconds")]
+    [Key("The time limit for each step of the secure aggregation protocol.", Name = "step_seconds")]
     [Range(1, 2_592_000)]
     public TimeSpan StepTime { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The fraction of devices that may collude. This fraction determines how many peers each device exchanges secret shares with.
+    /// The fraction of colluding devices that the protocol must tolerate. It determines how many peers receive each device's secret shares.
     /// </summary>
     [Id(6)]
     [Key(
-        "The fraction of devices that may collude. This fraction determines how many peers each device exchanges secret shares with."
+        "The fraction of colluding devices that the protocol must tolerate. It determines how many peers receive each device's secret shares."
     )]
     [Range(0, 0.5, Below = true)]
     public double Adversaries { get; init; } = 0.05;

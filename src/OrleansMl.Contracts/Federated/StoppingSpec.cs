@@ -28,7 +28,7 @@ public sealed record StoppingSpec
     /// <summary>The job fails after this many consecutive failed rounds.</summary>
     [Id(2)]
     [Key(
-        "The job fails after this many consecutive failed rounds. Rounds with too few devices count as failed.",
+        "The job fails after this many consecutive failed rounds. If you set this key explicitly, rounds with too few devices also count as failed.",
         Unset = "10, and the job waits for devices indefinitely"
     )]
     [Range(1, 10_000)]

@@ -16,8 +16,7 @@ public enum UpdateEncoding
     TopK = 3,
 
     /// <summary>
-    /// The device sends only a random subset of its update's values. All devices send the same subset of values, because they derive the
-    /// indices from the round's seed.
+    /// The device sends only a random subset of its update's values. All devices pick the same indices, because they share the round's random seed.
     /// </summary>
     RandomMask = 4,
 }

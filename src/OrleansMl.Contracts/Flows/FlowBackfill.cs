@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Flows;
 
-/// <summary>A request to run a flow for past dataset versions or schedule times.</summary>
+/// <summary>A request to run a flow retroactively, either for earlier dataset versions or for past times on its schedule.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FlowBackfill")]
 public sealed record FlowBackfill

@@ -19,7 +19,7 @@ public sealed record FlowRunRequest
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyDictionary<string, string>? Values { get; init; }
 
-    /// <summary>The event to use as the run's trigger, as a JSON object with the fields <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
+    /// <summary>The event to use as the run's trigger. Pass a JSON object with the fields <c>id</c>, <c>key</c>, <c>type</c> and <c>data</c>.</summary>
     public JsonElement? Event { get; init; }
 
     /// <summary>
@@ -29,8 +29,8 @@ public sealed record FlowRunRequest
     public string? From { get; init; }
 
     /// <summary>
-    /// When you rerun only some steps, the other steps take their results from the run with this ID. If null, the flow's latest run is
-    /// used.
+    /// The ID of an earlier run. If you rerun only some steps, that run supplies the results of the other steps. If null, the flow's
+    /// latest run is used.
     /// </summary>
     [JsonIgnore]
     public string? SourceRunId
@@ -40,7 +40,7 @@ public sealed record FlowRunRequest
     }
 
     /// <summary>
-    /// When you rerun only some steps, the other steps take their results from the run with this ID. If null, the flow's latest run is
+    /// The ID of an earlier run. If you rerun only some steps, that run supplies the results of the other steps. If null, the flow's latest run is
     /// used.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -19,7 +19,7 @@ public enum FlowStepPhase
     Skipped = 3,
 
     /// <summary>
-    /// The step ran but had a negative result, such as rows that failed validation. Such a result stops the downstream steps.
+    /// The step ran, but its check did not pass. For example, the data failed validation. The downstream steps do not run.
     /// </summary>
     Refused = 4,
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Flows;
 
 /// <summary>
-/// A flow, which is a workflow that runs its steps once each time it is triggered. A trigger is a scheduled time, new data, an alert or
+/// A flow is an automated workflow. Each trigger starts one run. A trigger is a scheduled time, new data, an alert or
 /// another flow's run. The grain's key is the flow's name.
 /// </summary>
 [Alias("oml.IFlowGrain")]
@@ -59,8 +59,7 @@ public interface IFlowGrain : IGrainWithStringKey
     );
 
     /// <summary>
-    /// Runs the flow for past dataset versions or scheduled times. Runs that already succeeded are not repeated, and runs that failed
-    /// resume at the failed step.
+    /// Runs the flow for past dataset versions or scheduled times. Successful runs are not repeated. A failed run resumes from the step where it failed.
     /// </summary>
     /// <returns>The id of the backfill task.</returns>
     /// <exception cref="InvalidInputException">The backfill's range is invalid, is empty, or contains too many dataset versions or scheduled times.</exception>
@@ -72,7 +71,7 @@ public interface IFlowGrain : IGrainWithStringKey
     Task DeleteAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Notifies the flow that a trigger may have occurred. The flow checks its triggers shortly afterwards, even if its silo crashes. To
+    /// Asks the flow to check whether any of its triggers has fired. The check runs shortly afterwards, and is not lost if the silo crashes. To
     /// prevent deadlocks, this method can run while the grain is busy with other calls.
     /// </summary>
     [AlwaysInterleave]

@@ -25,7 +25,7 @@ public sealed record MetricHistory
     public IReadOnlyList<HistorySeries> Series { get; init; } = [];
 
     /// <summary>
-    /// The model's version registrations, alias moves and alerts during the time range, oldest first. These events are included only when
+    /// The events in the time range, oldest first: new model versions, alias changes and alerts. These events are included only when
     /// you request a single model's history.
     /// </summary>
     public IReadOnlyList<HistoryMark> Marks { get; init; } = [];

@@ -33,8 +33,7 @@ public sealed record FunctionAnalysis
     public long Incorrect { get; init; }
 
     /// <summary>
-    /// The fraction of the labeling function's votes that are correct, among rows with a human label. Null if the function does not vote on
-    /// any row with a human label.
+    /// The accuracy of the labeling function's votes, measured on the rows that have a human label. Null if the function votes on none of those rows.
     /// </summary>
     public double? Accuracy { get; init; }
 

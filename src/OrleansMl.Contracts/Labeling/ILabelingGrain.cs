@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Labeling;
 
 /// <summary>
-/// A labeling, which defines a dataset's classes and the labeling functions that vote on the dataset's rows. The grain's key is the
+/// Stores a labeling: a list of classes, and the labeling functions that vote on each row's class. The grain's key is the
 /// labeling's name.
 /// </summary>
 [Alias("oml.ILabelingGrain")]

@@ -118,7 +118,7 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
                 .GetAsync<DeadLetterPage>(cancellationToken)
         ).Letters;
 
-    /// <summary>Retries the given dead letters, or all dead letters if no ID is given.</summary>
+    /// <summary>Retries failed events (dead letters). Pass no IDs to retry all of them.</summary>
     /// <returns>The number of dead letters affected.</returns>
     /// <exception cref="OrleansMlException">
     /// A dead letter's ID is invalid, or the cluster did not respond. If no response arrives, the client does not retry, because the change
@@ -129,7 +129,7 @@ public sealed class ConsumerGroupClient : IConsumerGroupClient
         CancellationToken cancellationToken = default
     ) => OnDeadAsync("retry", ids, cancellationToken);
 
-    /// <summary>Removes the given dead letters, or all dead letters if no ID is given.</summary>
+    /// <summary>Discards failed events (dead letters). Pass no IDs to discard all of them.</summary>
     /// <returns>The number of dead letters removed.</returns>
     /// <exception cref="OrleansMlException">
     /// A dead letter's ID is invalid, or the cluster did not respond. If no response arrives, the client does not retry, because the change

@@ -10,7 +10,7 @@ public sealed class TopicsClient : ITopicsClient
 
     internal TopicsClient(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Returns a client to define and consume a topic's consumer group.</summary>
+    /// <summary>Returns a client for one of a topic's consumer groups. Use it to configure the group and to receive events.</summary>
     public ConsumerGroupClient Group(string topic, string group) =>
         new(_transport, topic, group, isSubscription: false);
 
@@ -114,7 +114,7 @@ public sealed class TopicsClient : ITopicsClient
             .With("waitSeconds", waitSeconds)
             .GetAsync<EventPage>(cancellationToken);
 
-    /// <summary>Streams a topic's events. Broken connections resume where they stopped, so each event is delivered once.</summary>
+    /// <summary>Streams a topic's events. If the connection breaks, the stream resumes where it stopped, so each event is delivered once.</summary>
     /// <exception cref="OrleansMlException">
     /// The topic does not exist, or the connection failed <see cref="OrleansMlClientOptions.MaxRetries"/> times in a row without delivering
     /// an event.

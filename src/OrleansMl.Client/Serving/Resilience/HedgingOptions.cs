@@ -34,7 +34,7 @@ public sealed class HedgingOptions
     public int MaxHedges { get; set; } = 1;
 
     /// <summary>
-    /// The maximum ratio of hedged requests to calls over the long run. The ratio must be above 0 and at most 1. The default ratio is 0.1,
+    /// Limits the extra requests that hedging sends, as a long-run fraction of all calls. The value must be above 0 and at most 1. The default is 0.1,
     /// so hedging adds at most 10% to the load of an overloaded cluster.
     /// </summary>
     public double Budget { get; set; } = 0.1;

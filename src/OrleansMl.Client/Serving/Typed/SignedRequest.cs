@@ -13,7 +13,7 @@ public sealed class SignedRequest
 
     internal SignedRequest(ModelDescription model) => _model = model;
 
-    /// <summary>Sets an input's numbers or booleans, in row-major order.</summary>
+    /// <summary>Sets the values of a numeric or boolean input, in row-major order.</summary>
     /// <param name="input">The input's name.</param>
     /// <param name="values">
     /// The elements of all rows. The values are converted to the input's datatype. Floating-point numbers may be rounded, but all other

@@ -11,14 +11,14 @@ namespace OrleansMl.Client.Serving.Typed;
 /// signature again.
 /// </summary>
 /// <typeparam name="TIn">The type of an input row.</typeparam>
-/// <typeparam name="TOut">The type of an output row. The client requests only the outputs that have a property in this type.</typeparam>
+/// <typeparam name="TOut">The type of an output row. The client requests a model output only if this type has a matching property.</typeparam>
 public sealed class TypedModel<TIn, TOut>
 {
     private readonly IInferenceClient _client;
     private readonly InferenceCallOptions _options;
     private volatile Mapping? _mapping;
 
-    /// <summary>Creates the client. Creating the client sends no request to the cluster.</summary>
+    /// <summary>Creates the client without contacting the cluster.</summary>
     /// <param name="client">The client that calls the model.</param>
     /// <param name="name">The model's name.</param>
     /// <param name="options">The options for each call, or null to use the defaults.</param>

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Datasets.PersonalData;
 
-/// <summary>A column that looks like personal data, or that the caller marked as personal data for an import.</summary>
+/// <summary>A column that looks like personal data, or that you marked as personal when importing it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.PersonalColumn")]
 public sealed record PersonalColumn
@@ -10,8 +10,7 @@ public sealed record PersonalColumn
     public required string Column { get; init; }
 
     /// <summary>
-    /// The kinds of personal data that the column's values resemble. The list is empty if nothing was detected. In that case, the column
-    /// was marked as personal data by the caller or in an earlier import.
+    /// The kinds of personal data that the column's values resemble. The list is empty if nothing was detected. Such a column is reported only because you or an earlier import marked it as personal data.
     /// </summary>
     [Id(1)]
     public IReadOnlyList<PersonalDataKind> Kinds { get; init; } = [];

@@ -3,7 +3,7 @@ namespace OrleansMl.Contracts.Datasets.Screening;
 /// <summary>The result of a <c>screen</c> task, which ranks the rows of a dataset version by how likely they are to be mislabeled or poisoned.</summary>
 public sealed record ScreeningResult
 {
-    /// <summary>The name of the task's output file that lists all ranked rows as CSV.</summary>
+    /// <summary>The name of the CSV file to which the screening task writes its full ranking of the rows.</summary>
     public const string RowsFile = "rows.csv";
 
     /// <summary>The screened version.</summary>
@@ -27,7 +27,7 @@ public sealed record ScreeningResult
     /// <summary>The number of rows that were flagged because they contain a backdoor trigger.</summary>
     public required int Poisoned { get; init; }
 
-    /// <summary>The estimated fraction of wrong labels, from 0 to 1, among the rows that contain no backdoor trigger.</summary>
+    /// <summary>The estimated fraction of wrong labels, from 0 to 1. Rows with a backdoor trigger are left out of the estimate.</summary>
     public required double NoiseRate { get; init; }
 
     /// <summary>

@@ -12,7 +12,7 @@ public sealed record SuspectedBackdoor
     /// <summary>The backdoor's target class: the label of the images that contain the pattern.</summary>
     public required string Label { get; init; }
 
-    /// <summary>Up to 16 pixels of the trigger pattern. The list leaves out pixels that look the same in most clean images.</summary>
+    /// <summary>Up to 16 pixels of the trigger pattern. A pixel is left out if most clean images also match the pattern at that pixel.</summary>
     public required IReadOnlyList<TriggerPixel> Pixels { get; init; }
 
     /// <summary>The number of rows that contain the trigger pattern and have the backdoor's target label.</summary>

@@ -6,8 +6,7 @@ namespace OrleansMl.Contracts.Federated;
 public sealed record CheckInResponse
 {
     /// <summary>
-    /// The task ID, or null if no task is available. The device sends the task ID in later requests to identify its participation in the
-    /// round.
+    /// The task ID, or null if no task is available. The device includes this ID in its later requests for the same round.
     /// </summary>
     public string? Task { get; init; }
 
@@ -33,8 +32,7 @@ public sealed record CheckInResponse
     public DateTimeOffset? Deadline { get; init; }
 
     /// <summary>
-    /// The number of seconds until the round's deadline. The deadline is also given as a duration so that the device does not need an
-    /// accurate clock.
+    /// The number of seconds until the round's deadline. A device can rely on this value even if its clock is wrong.
     /// </summary>
     public double? RemainingSeconds { get; init; }
 

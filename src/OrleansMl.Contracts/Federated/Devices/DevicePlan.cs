@@ -42,8 +42,7 @@ public sealed record DevicePlan
     public bool Evaluate { get; init; }
 
     /// <summary>
-    /// The number of separate models that the weights file contains. The device trains only the model with the lowest loss on its local
-    /// examples, and sends zeros as the update for every other model.
+    /// The number of separate models that the weights file contains. The device trains only the model with the lowest loss on its local examples. For the other models, it sends an all-zero update.
     /// </summary>
     [Id(9)]
     public int Clusters { get; init; } = 1;

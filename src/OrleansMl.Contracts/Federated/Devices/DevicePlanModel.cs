@@ -10,8 +10,7 @@ public sealed record DevicePlanModel
     public required IReadOnlyList<DeviceTensor> Tensors { get; init; }
 
     /// <summary>
-    /// The network's structure, which lets a device train the model without an ML framework. The structure is given only if the network
-    /// consists of plain dense layers.
+    /// The network's structure, which lets a device train the model without an ML framework. It is available only for networks of plain dense layers.
     /// </summary>
     [Id(1)]
     public DenseNetwork? Network { get; init; }

@@ -7,8 +7,7 @@ public sealed record DeviceRegistration
     public required string Secret { get; init; }
 
     /// <summary>
-    /// Labels that describe the device, such as <c>platform</c>: <c>android</c>. Labels that are assigned during enrolment override the
-    /// device's own labels of the same name.
+    /// Labels that describe the device, such as <c>platform</c>: <c>android</c>. If the server assigns a label of the same name during enrolment, the server's value is used.
     /// </summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();
