@@ -36,7 +36,7 @@ public sealed class DataOptions : ICheckedOptions
     public long MaxBytesPerBatch { get; set; } = 8L << 20;
 
     /// <summary>
-    /// Maximum finished shards waiting to be written to the artifact store. At the limit, the import pauses reading. Default 2.
+    /// Maximum number of finished shards that may wait to be written to the artifact store. At the limit, the import pauses reading. Default 2.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxShardsInFlight { get; set; } = 2;
@@ -64,9 +64,9 @@ public sealed class DataOptions : ICheckedOptions
     public int MaxTextLength { get; set; } = 65_536;
 
     /// <summary>
-    /// Maximum length of one record in an imported file. For CSV, the limit counts the characters of all fields in a row, so an unclosed
-    /// quote cannot make the import read indefinitely. For JSON, the limit counts the bytes of one object. For Excel, the limit counts the
-    /// bytes of one string. Default 4,194,304.
+    /// Maximum length of one record in an imported file. For CSV, the limit counts the characters of all fields in a row.
+    /// This stops the import from reading indefinitely after an unclosed quote. For JSON, the limit counts the bytes of one object.
+    /// For Excel, the limit counts the bytes of one string. Default 4,194,304.
     /// </summary>
     [Range(1024, double.PositiveInfinity)]
     public int MaxRecordLength { get; set; } = 4 << 20;
@@ -75,7 +75,7 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public long MaxWorkbookBytes { get; set; } = 4L << 30;
 
-    /// <summary>Maximum bytes of memory for a workbook's shared strings, which are stored separately from its rows. Default 512 MiB.</summary>
+    /// <summary>Maximum bytes of memory for the text in an Excel workbook (its shared strings table). Default 512 MiB.</summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxWorkbookTexts { get; set; } = 512L << 20;
 
@@ -97,14 +97,17 @@ public sealed class DataOptions : ICheckedOptions
     public int MaxDistinctValues { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum number of value counts that a dataset's statistics store in total, across all columns and splits. The
+    /// A dataset's statistics count how often each value occurs. This option limits how many of those counts are stored,
+    /// across all columns and splits. The
     /// limit keeps a dataset version's metadata small enough to send between silos. Default 60,000.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxDistinctValuesInAll { get; set; } = 60_000;
 
     /// <summary>
-    /// Maximum bytes of memory that an import uses to count how often each distinct value occurs in each column. Once this memory is used up, values that have not been seen before are no longer counted.
+    /// Maximum bytes of memory that an import uses to count how often each distinct value occurs in each column.
+    /// Once this memory is used up, the import counts only values that it has already seen.
+    ///
     /// The dataset's statistics mark the affected columns as truncated. Default 64 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]

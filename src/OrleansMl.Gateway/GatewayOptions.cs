@@ -7,7 +7,7 @@ namespace OrleansMl.Gateway;
 
 /// <summary>
 /// Settings for the HTTP and gRPC API, such as request size limits and where uploads are stored. They apply to silos that have
-/// the <c>gateway</c> role. The limits cover every request body, list and queue whose size depends on callers.
+/// the <c>gateway</c> role. Every request body, list and queue that callers can fill has a size limit.
 /// </summary>
 public sealed class GatewayOptions : ICheckedOptions
 {
@@ -27,8 +27,8 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxUploadFiles { get; set; } = 1000;
 
-    /// <summary>Maximum bytes of an imported ONNX file, which is also spooled to disk.</summary>
-    /// <value>The default is 2 GiB, the most that the format holds in one file.</value>
+    /// <summary>Maximum size in bytes of an imported ONNX file. The upload is buffered on disk.</summary>
+    /// <value>The default is 2 GiB, the size limit of a single ONNX file.</value>
     [Range(1, double.PositiveInfinity)]
     public long MaxModelBytes { get; set; } = 2L << 30;
 
@@ -104,7 +104,7 @@ public sealed class GatewayOptions : ICheckedOptions
     public long MinFreeBytes { get; set; } = 1L << 30;
 
     /// <summary>
-    /// Folders on the silo's machine from which the <c>import-path</c> route may import files. If the list is empty, the route is disabled.
+    /// The <c>import-path</c> route may import files only from these folders on the silo's machine. If the list is empty, the route is disabled.
     /// Anyone who may call the API can read everything in these folders.
     /// </summary>
     /// <value>The default is none.</value>
@@ -112,15 +112,16 @@ public sealed class GatewayOptions : ICheckedOptions
 
     /// <summary>
     /// Origins of web pages that may request predictions from a browser (CORS), such as <c>https://app.example.org</c>, without a path.
-    /// <c>*</c> allows any origin. If a page's origin is not listed, the browser does not let it read the responses. The list applies only to the
-    /// Open Inference Protocol and to the <c>predict</c> and <c>feedback</c> routes, not to the rest of the API or the console. A page from
+    /// <c>*</c> allows any origin. If a page's origin is not listed, the browser does not let it read the responses.
+    /// The list applies only to the Open Inference Protocol and to the <c>predict</c> and <c>feedback</c> routes.
+    /// It does not open up the rest of the API or the console. A page from
     /// another origin must send an API key or token in a header, because cookies are never accepted.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
 
     /// <summary>
-    /// Seconds without an event after which an event stream sends a keep-alive comment. Keep-alive comments stop proxies from closing an
+    /// An event stream sends a keep-alive comment after it has been idle for this many seconds. Keep-alive comments stop proxies from closing an
     /// idle connection, and let the gateway detect dead connections.
     /// </summary>
     /// <value>The default is 15.</value>
@@ -143,8 +144,8 @@ public sealed class GatewayOptions : ICheckedOptions
     public int MaxStreamInFlight { get; set; } = 32;
 
     /// <summary>
-    /// Maximum model versions in the Open Inference Protocol's repository index, which is not paginated. If the index would list more
-    /// versions than the limit, the request is rejected with HTTP 400.
+    /// Maximum number of model versions that the repository index of the Open Inference Protocol can list. The index is not
+    /// paginated, so if there are more versions, a request for it is rejected with HTTP 400.
     /// </summary>
     /// <value>The default is 10,000.</value>
     [Range(1, double.PositiveInfinity)]
@@ -155,7 +156,7 @@ public sealed class GatewayOptions : ICheckedOptions
     /// probes, are rejected with HTTP 503 before their body is read. Requests with low-priority API keys are rejected once 80% of the limit
     /// is reached.
     /// </summary>
-    /// <value>The default is 10,000. With more requests, responses would be too slow to be useful.</value>
+    /// <value>The default is 10,000. Beyond that load, responses would be too slow to be useful.</value>
     [Range(1, double.PositiveInfinity)]
     public int MaxConcurrentRequests { get; set; } = 10_000;
 
@@ -167,13 +168,13 @@ public sealed class GatewayOptions : ICheckedOptions
     /// <value>The default is 1 GiB.</value>
     public long MaxBytesInFlight { get; set; } = 1L << 30;
 
-    /// <summary>Seconds in the Retry-After header of a 429 response when the wait time is unknown.</summary>
+    /// <summary>Seconds that a 429 response asks the client to wait (Retry-After header), unless the gateway has a better estimate.</summary>
     /// <value>The default is 1.</value>
     [Range(1, 3_600)]
     public int RetryAfterBusySeconds { get; set; } = 1;
 
-    /// <summary>Seconds in the Retry-After header of a 503 response when the wait time is unknown.</summary>
-    /// <value>The default is 5: a failover takes about as long.</value>
+    /// <summary>Seconds that a 503 response asks the client to wait (Retry-After header), unless the gateway has a better estimate.</summary>
+    /// <value>The default is 5: about as long as a failover takes.</value>
     [Range(1, 3_600)]
     public int RetryAfterUnavailableSeconds { get; set; } = 5;
 

@@ -13,9 +13,9 @@ public sealed class ClusterTokenOptions
 
     /// <summary>
     /// Whether calls through Orleans need a token. With <c>Check</c>, every call needs a token unless it comes from another silo. With
-    /// <c>Off</c>, no call needs a token. <c>Auto</c> behaves like <c>Check</c>, unless the silo listens on loopback and has no security
-    /// configured. With <c>Prove</c>, silos identify themselves to each other, but no call is checked. To switch from <c>Off</c> to
-    /// <c>Check</c> without an outage, first restart all silos with <c>Prove</c>.
+    /// <c>Off</c>, no call needs a token. <c>Auto</c> normally behaves like <c>Check</c>. The exception is a silo that listens on
+    /// loopback and has no security configured. With <c>Prove</c>, silos identify themselves to each other, but no call is checked.
+    /// To switch from <c>Off</c> to <c>Check</c> without an outage, first restart all silos with <c>Prove</c>.
     /// </summary>
     /// <value>The default is Auto.</value>
     public GrainCallCheck GrainCalls { get; set; } = GrainCallCheck.Auto;
@@ -34,8 +34,8 @@ public sealed class ClusterTokenOptions
     public double ClockSkewSeconds { get; set; } = 5;
 
     /// <summary>
-    /// Seconds between reloads of the signing keys from the database. A new key is first used for signing after three reload intervals, so
-    /// that every silo has loaded the key by then. The value must be from 1 to 600.
+    /// Seconds between reloads of the signing keys from the database. The cluster waits three of these intervals before it signs with
+    /// a new key, so that every silo has time to load it. The value must be from 1 to 600.
     /// </summary>
     /// <value>The default is 20.</value>
     [Range(1, 600)]

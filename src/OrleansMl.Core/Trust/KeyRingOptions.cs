@@ -18,7 +18,7 @@ public sealed class KeyRingOptions : ICheckedOptions
     public double RefreshSeconds { get; set; } = 10;
 
     /// <summary>
-    /// Seconds for which a silo keeps using its cached API keys while it cannot reload them. Once the cached keys are older than this
+    /// If a silo cannot reload the API keys, it keeps using its cached copy for up to this many seconds. Once the cached keys are older than this
     /// limit, the silo responds with HTTP 503, because a cached key may have been revoked. The value must be from 1 to 3,600, and more than
     /// <c>KeyRing:RefreshSeconds</c>.
     /// </summary>
@@ -34,7 +34,8 @@ public sealed class KeyRingOptions : ICheckedOptions
     public double ConfirmSeconds { get; set; } = 3;
 
     /// <summary>
-    /// Maximum number of API keys, not counting revoked keys. In addition, the cluster remembers up to the same number of revoked keys. The value must be from 1 to 10,000.
+    /// Maximum number of API keys, not counting revoked keys. The cluster also remembers up to this many revoked keys.
+    /// The value must be from 1 to 10,000.
     /// </summary>
     /// <value>The default is 1,000.</value>
     [Range(1, 10_000)]

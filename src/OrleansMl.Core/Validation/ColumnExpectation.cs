@@ -33,13 +33,13 @@ public sealed record ColumnExpectation
 
     /// <summary>Whether all values differ.</summary>
     [Key(
-        "Require unique values across both the new rows and the existing rows that they are appended to."
+        "Require the column's values to be unique. Appended rows are also checked against the existing rows."
     )]
     public bool Unique { get; init; }
 
     /// <summary>Whether a single row is too much.</summary>
     [Key(
-        "If true, the data is blocked as soon as one row violates 'min', 'max', 'values' or 'missing'. If false, violations cause only a warning when they are rare enough to be sampling noise."
+        "If true, the data is blocked as soon as one row violates 'min', 'max', 'values' or 'missing'. If false, rare violations that could be sampling noise cause only a warning."
     )]
     public bool Strict { get; init; }
 

@@ -30,7 +30,7 @@ public sealed record DataExpectations
 
     /// <summary>How far distributions may be from before.</summary>
     [Key(
-        "Limits on how far each column's distribution may drift between the earlier rows and the new rows. A limit that you change from its default is strict: data that exceeds it is always blocked."
+        "Limits on how far each column's distribution may drift between the earlier rows and the new rows. If you change any of these limits, all of them become strict: drift beyond a limit then blocks the data, even if it looks natural."
     )]
     public DistanceLimits Distances { get; init; } = new();
 

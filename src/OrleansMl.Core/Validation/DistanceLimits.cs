@@ -7,7 +7,7 @@ public sealed record DistanceLimits
 {
     /// <summary>The largest difference of any one share.</summary>
     [Key(
-        "Maximum amount by which the relative frequency of any category or bin may change.",
+        "The largest allowed change in the relative frequency of any one category or histogram bin.",
         Name = "l_infinity"
     )]
     [Range(0, 1)]

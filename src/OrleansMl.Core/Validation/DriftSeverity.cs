@@ -114,7 +114,7 @@ internal sealed class DriftSeverity(
         if (conversion is { } found)
             return $"The values {found.Describe()}: did the unit change?";
         if (HasMixedUnits(now, earlier))
-            return "Some values are more than 10 times the largest earlier one: are they in another unit?";
+            return "Some values are more than 10 times the previous maximum: are they in another unit?";
         if (
             column.Statistics.Minimum >= 0
             && rows.CountsOf(index).Minimum
@@ -123,7 +123,7 @@ internal sealed class DriftSeverity(
         )
             return $"Is {placeholder} a placeholder for missing values?";
         return IsStuck(index, now, earlier)
-            ? $"Every value is {now[0]}: is the source stuck?"
+            ? $"Every value is {now[0]}: is the data source stuck?"
             : null;
     }
 

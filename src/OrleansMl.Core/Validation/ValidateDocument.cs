@@ -18,7 +18,7 @@ public sealed record ValidateDocument : IUsesResources
     /// <summary>What its rows are compared with.</summary>
     [Key(
         "The reference dataset version to compare with.",
-        Unset = "the last earlier version that is not blocked"
+        Unset = "the previous version, skipping blocked ones"
     )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
     public string? Against { get; init; }
@@ -29,7 +29,7 @@ public sealed record ValidateDocument : IUsesResources
 
     /// <summary>Whether the version is marked by what is found.</summary>
     [Key(
-        "Whether to mark the dataset version as blocked when validation finds a blocking anomaly. Requests for the latest version skip blocked versions."
+        "Whether a blocking anomaly marks the dataset version as blocked. A blocked version is skipped when someone requests the latest data."
     )]
     public bool Mark { get; init; }
 

@@ -46,7 +46,7 @@ internal static class BaselineRows
         if (feature?.Mean is { } mean)
             return Number(row, mean / feature.Scale);
         throw new InvalidInputException(
-            $"explain: the training mean of the input '{row.Name}' is unknown. Set 'watch.reference' in the serving policy to the training dataset. Alternatively, request the baseline 'zero', or import the model with --dataset and --columns."
+            $"explain: the training mean of the input '{row.Name}' is unknown. In the serving policy, set 'watch.reference' to the training dataset. Alternatively, request the baseline 'zero', or import the model with --dataset and --columns."
         );
     }
 

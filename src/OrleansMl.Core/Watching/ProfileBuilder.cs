@@ -114,7 +114,7 @@ public static class ProfileBuilder
                 rule.Feature is not null && !features.Any(feature => feature.IsMeasuredBy(rule))
             )
             .Select(rule =>
-                $"The alert rule '{rule.Name}' cannot fire: this version has no monitored input or output named '{rule.Feature}'. Correct the rule's feature."
+                $"The alert rule '{rule.Name}' cannot fire: this version has no monitored input or output named '{rule.Feature}'. Correct 'feature' in the rule."
             );
 
     private static FeatureProfile Feature(

@@ -90,7 +90,7 @@ public static class WatchPolicyChecks
                 : One($"{where}: expected a finite threshold, got {rule.Above ?? rule.Below}."),
             .. isWhole && rule.Feature is not null
                 ? One(
-                    $"{where}.feature: {rule.Measure} applies to the whole model; omit the feature."
+                    $"{where}.feature: the measure {rule.Measure} applies to the whole model; omit 'feature'."
                 )
                 : [],
             .. rule.Measure is WatchMeasure.OutOfDistributionShare

@@ -63,7 +63,7 @@ internal sealed class IdxSource : IRowSource
         _pairs[0].Labels is null
             ?
             [
-                "No label file was provided. The images are imported without labels, for self-supervised representation learning.",
+                "No label file was provided. The images are imported without labels and can be used for self-supervised representation learning.",
             ]
             : [];
 

@@ -69,7 +69,7 @@ public sealed class OnnxEngineOptions : ICheckedOptions
     public TimeSpan InlineThreshold { get; set; } = TimeSpan.FromMilliseconds(0.5);
 
     /// <summary>
-    /// Number of calls that are timed after a model's warm-up. The median duration of the timed calls is used to predict whether a later
+    /// Number of calls that are timed after a model's warm-up. Their median duration is used to estimate whether a later
     /// call will finish within <c>Onnx:InlineThreshold</c>. Default 5.
     /// </summary>
     [Range(1, 1_000)]

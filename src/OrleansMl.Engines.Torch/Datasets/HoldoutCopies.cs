@@ -88,7 +88,7 @@ internal sealed class HoldoutCopies(TrainingPlan plan, MemoryBudget budget)
         {
             Notes =
             [
-                $"{count:N0} training rows duplicate a held-out row, so the scores may be optimistic. Removing these duplicates during training would need more memory than {budget} allows. Remove the duplicates before importing, or raise the limit.",
+                $"{count:N0} training rows duplicate a held-out row, so the scores may be optimistic. Removing them automatically would exceed {budget}. Remove the duplicates before importing, or raise the limit.",
             ];
             return null;
         }

@@ -50,7 +50,7 @@ internal sealed class TablePlacement(
         {
             // For a table far below the limit, this would be noise in every run.
             if (bytes > budget.TableBytes / 4)
-                _notes.Add($"{size} and were held in memory, within {budget}.");
+                _notes.Add($"{size} and were held in memory, because they fit within {budget}.");
             return null;
         }
 

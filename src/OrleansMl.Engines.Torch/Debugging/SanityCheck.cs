@@ -55,7 +55,7 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
 
         var (error, effort) = Fit(rows);
         var figure =
-            $"{rows.Count} rows{effort}: its error is {Math.Min(100 * error, 999):0}% of a constant prediction's error";
+            $"{rows.Count} rows{effort}. Its error is {Math.Min(100 * error, 999):0}% of the error of a constant baseline";
         if (error <= MaxError)
             return (
                 true,
@@ -63,8 +63,8 @@ internal sealed class SanityCheck(TrainingPlan plan, SplitTable train, NetworkTr
             );
 
         var causes = plan.Model.Trees is null
-            ? "Check the learning rate, weight decay or penalty, dropout, gradient clipping, input scaling, and layers that are very narrow or very deep."
-            : "Check trees.num_iterations, trees.learning_rate, trees.min_data_in_leaf, trees.min_gain_to_split and the penalties.";
+            ? "Check the learning rate, weight decay or penalty, dropout, gradient clipping and input scaling. Also look for layers that are very narrow or very deep."
+            : "Check trees.num_iterations, trees.learning_rate, trees.min_data_in_leaf, trees.min_gain_to_split and the L1 and L2 penalties.";
         return (
             false,
             $"The sanity check failed: the model cannot fit {figure}. This points to the configuration, not the data. {causes}"

@@ -174,8 +174,8 @@ internal sealed class OutOfFoldPredictions
 
         var name = _heads[head].Column;
         return HasOneClass(head, Enumerable.Range(0, folds).SelectMany(_folds.HeldOut))
-            ? $"All scored rows have the same class of '{name}', so the cross-validation scores do not show whether the model can tell the classes apart. Score more folds, or add rows of the other classes."
-            : $"In {count} of the {folds} scored folds, all rows have the same class of '{name}'. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.";
+            ? $"The target '{name}' has the same class in all scored rows, so the cross-validation scores do not show whether the model can tell the classes apart. Score more folds, or add rows of the other classes."
+            : $"In {count} of the {folds} scored folds, the target '{name}' has only one class. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.";
     }
 
     private IEnumerable<(int Head, string Metric)> MetricsToPool(Evaluation pooled, int folds) =>

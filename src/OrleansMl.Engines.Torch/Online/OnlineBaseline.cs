@@ -103,8 +103,8 @@ internal sealed class OnlineBaseline(IReadOnlyList<HeadPlan> heads)
             $"a baseline that always predicts {constant}, on the {sums.Rows:N0} events ({metric} {evaluation.Metrics[metric]:0.####}, baseline {sums.Score / sums.Rows:0.####})";
         var verdict =
             sums.Gain > 0
-                ? $"The model predicts '{plan.Name}' better than {comparison}, but the difference is not statistically significant."
-                : $"The model predicts '{plan.Name}' no better than {comparison}: it needs more events, or the inputs have no predictive signal.";
+                ? $"The model predicts '{plan.Name}' better than {comparison}. However, the difference is not statistically significant."
+                : $"The model predicts '{plan.Name}' no better than {comparison}. Either the model needs more events, or the inputs have no predictive signal.";
         return ClassImbalance.MisleadsAccuracy(sums.Classes) || plan.ClassWeights.Count > 0
             ? $"{verdict} With imbalanced or weighted classes, accuracy says little; run 'oml evaluate' on labeled rows to see roc_auc."
             : verdict;

@@ -127,7 +127,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
             .. _plan
                 .Model.Heads.Where(head => head.Threshold is not null)
                 .Select(head =>
-                    $"{ThresholdTuning.Describe(head.Name, head.Threshold!)} The run's accuracy is measured at the default threshold of 0.5 instead."
+                    $"{ThresholdTuning.Describe(head.Name, head.Threshold!)} However, the accuracy that this run reports is measured at the default threshold of 0.5."
                 ),
             .. _baseline.NotesOn(Evaluate()[0]),
         ];
@@ -177,10 +177,10 @@ internal sealed class OnlineTrainer : TrainingAttempt
             .OrderByDescending(column => column.Value)
             .ThenBy(column => column.Key, StringComparer.Ordinal)
             .Take(MaxNamedColumns)
-            .Select(column => $"'{column.Key}' in {column.Value:N0}");
+            .Select(column => $"{column.Value:N0} for '{column.Key}'");
         var more =
             _absent.Count > MaxNamedColumns ? $", and {_absent.Count - MaxNamedColumns} more" : "";
-        yield return $"Inputs were absent or null and were treated as missing. Number of affected events, out of {_learnt:N0}: {string.Join(", ", named)}{more}. Field names in events are case-sensitive and must match the column names of {_job.Dataset.Id}.";
+        yield return $"Absent or null inputs were treated as missing. Number of events (out of {_learnt:N0}) that lacked each input: {string.Join(", ", named)}{more}. Field names in events are case-sensitive and must match the column names of {_job.Dataset.Id}.";
     }
 
     private void Learn(IReadOnlyList<string> events)

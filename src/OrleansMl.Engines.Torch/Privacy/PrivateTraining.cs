@@ -92,7 +92,7 @@ internal sealed class PrivateTraining(
         List<string> notes = [.. outcome.Notes, .. placement.Notes, .. trainer.Notes];
         if (_rows.Skipped > 0)
             notes.Add(
-                $"{_rows.Skipped:N0} target values are undeclared classes or non-finite numbers; their rows were excluded."
+                $"{_rows.Skipped:N0} target values are invalid (undeclared classes or non-finite numbers), so their rows were excluded."
             );
 
         return outcome with

@@ -35,6 +35,6 @@ internal sealed record RoundParticipation(
         var workers = Missed
             .OrderBy(worker => worker.Key)
             .Select(worker => $"worker {worker.Key + 1} missed {worker.Value:N0}");
-        return $"Of {Plurals.Count(Rounds, "synchronization round")}, {string.Join(", ", workers)}, because a slot was lost or too slow. Each worker trains on its own share of the rows, so the model learned less from the rows of an absent worker. The step count includes {Plurals.Count(LostSteps, "lost step")}. To use all rows equally, train again.";
+        return $"Some workers missed synchronization rounds, because their slots were lost or too slow. Out of {Plurals.Count(Rounds, "round")}, {string.Join(", ", workers)}. Each worker trains on its own share of the rows, so the model learned less from the rows of an absent worker. The step count includes {Plurals.Count(LostSteps, "lost step")}. To use all rows equally, train again.";
     }
 }

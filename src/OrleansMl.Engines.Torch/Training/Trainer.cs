@@ -232,7 +232,7 @@ internal sealed class Trainer : TrainingAttempt
         if (_workers is { Count: var wanted } && _part.Of < wanted)
             yield return $"Trained with {_part.Of} of the {wanted} requested workers, because no more slots were free when training started or last resumed.";
         if (_part.Of > 1)
-            yield return $"The training rows were divided among {_part.Of} workers. The training scores and the baseline's predictions are based on the first worker's {Tables.Train.Rows:N0} rows only. Validation and test rows were not divided.";
+            yield return $"The training rows were divided among {_part.Of} workers. Only the first worker's {Tables.Train.Rows:N0} rows were used to compute the training scores and to fit the baseline. Validation and test rows were not divided.";
         if (_participation.Describe() is { } missed)
             yield return missed;
     }

@@ -49,7 +49,7 @@ internal static class WarmStartWarnings
         }
 
         return regressions.Select(worse =>
-            $"Warning: the model predicts '{worse.Output}' worse than the start_from version {continuation.Start.Version} on the {rows} ({worse.Figures}). {Advice(plan, continuation)}"
+            $"Warning: the model predicts '{worse.Output}' worse than its starting point, {continuation.Start.Version}, on the {rows} ({worse.Figures}). {Advice(plan, continuation)}"
         );
     }
 

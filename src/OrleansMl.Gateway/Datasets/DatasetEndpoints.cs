@@ -79,7 +79,7 @@ internal static class DatasetEndpoints
             )
             .TakesQuery(
                 "split-column",
-                "Adds a column with this name that shows which split each row belongs to.",
+                "The name of an extra column that shows each row's split.",
                 JsonSchemaType.String
             )
             .Produces<Stream>(

@@ -18,7 +18,7 @@ internal sealed record ImportStepDocument : IUsesResources
     public required string Dataset { get; init; }
 
     [Key(
-        "Files on the silo, under Gateway:ImportRoots. The last path segment may contain *, as in inbox/*.csv."
+        "The files to import. They must be on the silo, in a folder listed in Gateway:ImportRoots. The last path segment may contain *, as in inbox/*.csv."
     )]
     [Text("a path", 1_000)]
     [Count(1, 100)]

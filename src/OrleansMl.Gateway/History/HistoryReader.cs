@@ -137,7 +137,7 @@ internal sealed class HistoryReader(
                 ownerOnly: true
             ) ?? AccessPolicy.ModelDenial(caller, name),
             HistoryScope.Project when !caller.Models.All =>
-                $"'{caller.Name}' is limited to the models {caller.Models}, but a project's history requires access to all models.",
+                $"'{caller.Name}' is limited to the models {caller.Models}, but viewing a project's history requires access to all models.",
             HistoryScope.Project => AccessPolicy.ProjectDenial(caller, Permission.Read, name),
             _ => null,
         };

@@ -138,7 +138,7 @@ internal static class MlflowExperimentEndpoints
             throw TrackingRules.Invalid(
                 Field,
                 $"\"{location}\"",
-                "the cluster chooses the location of the artifacts that it stores. Omit artifact_location."
+                "the cluster decides where to store its artifacts. Omit artifact_location."
             );
 
         // As in MLflow, a relative path is resolved once, so that it does not depend on where each script is started.

@@ -73,7 +73,7 @@ internal sealed class TrackingScope(HttpContext context)
         )
             ? number
             : throw new InvalidInputException(
-                $"Invalid experiment ID '{id}': expected an integer. To find an experiment's ID, get it by name."
+                $"Invalid experiment ID '{id}': expected an integer. To find the ID, look up the experiment by name."
             );
     }
 

@@ -52,7 +52,7 @@ internal static class ClassLabelText
                     || labels[index] is not null
                 )
                     throw RequestException.Invalid(
-                        $"{part}: expected a JSON object with each class number from 0 to {labels.Length - 1} as a key exactly once, got the key '{property.Name}'."
+                        $"{part}: expected a JSON object whose keys are the class numbers 0 to {labels.Length - 1}, got the key '{property.Name}'. Each number must occur exactly once."
                     );
                 labels[index] = property.Value.ToString();
             }

@@ -89,7 +89,7 @@ internal static class ModelEndpoints
                 "An input column of the model. Repeat the parameter for each column, in the order used for training.",
                 isList: true
             )
-            .TakesQuery("target", "The table column with the true values.")
+            .TakesQuery("target", "The target column, which holds the ground truth for the model's predictions.")
             .TakesQuery(
                 "dataset",
                 "The training dataset, as 'name' or 'name@version'. Drift monitoring and explanations use it as their reference data."
@@ -101,7 +101,7 @@ internal static class ModelEndpoints
             .TakesQuery("source", "A description of the model's origin.")
             .TakesQuery(
                 "missing",
-                "An input that accepts missing values; 'all' selects every input whose type can represent missing values.",
+                "The name of an input in which to allow missing values. Pass 'all' to allow them wherever the datatype supports them.",
                 isList: true
             )
             .Accepts<Stream>(OnnxType, "multipart/form-data", "*/*")

@@ -167,7 +167,7 @@ internal sealed class ModelImports(
             );
         if (options.Labels.Count > 0 && !signature.ClassLabels.SequenceEqual(options.Labels))
             notes.Add(
-                "Some class labels are used for more than one class; the class index was appended to those labels."
+                "Some classes have the same label, so the class index was appended to make each label unique."
             );
         return (
             read,

@@ -122,7 +122,7 @@ internal static class ProjectEndpoints
     {
         if (await contents.FindPrefixedAsync(name, cancellationToken) is { } resource)
             throw new ConflictException(
-                $"Project '{name}' cannot be created: {resource} already has the prefix '{name}.'. The new project would take over that resource from the default project, because a project owns all resources with its prefix. Choose another project name."
+                $"Project '{name}' cannot be created: {resource} already has the prefix '{name}.'. A project owns everything with its prefix, so the resource would move out of the default project. Choose another project name."
             );
 
         foreach (var kind in new[] { ResourceKind.Flow, ResourceKind.Task })

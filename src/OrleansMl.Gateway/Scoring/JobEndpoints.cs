@@ -185,7 +185,7 @@ internal static class JobEndpoints
         if (job.Result is not { } result)
             throw job.Phase is InferenceJobPhase.Succeeded
                 ? new NotFoundException(
-                    $"Job '{id}' scored a dataset, so its result cannot be downloaded as one file. The result is stored as {(job.ResultDataset is { } dataset ? $"dataset {dataset}" : $"{job.Chunks.Count} parts")}."
+                    $"Job '{id}' scored a stored dataset, and the result of such a job cannot be downloaded as one file. The result is stored as {(job.ResultDataset is { } dataset ? $"dataset {dataset}" : $"{job.Chunks.Count} parts")}."
                 )
                 : new ConflictException(
                     $"Job '{id}' has no result{(job.Phase is InferenceJobPhase.Expired ? " any more" : "")}. Its status is '{CatalogPages.Status(job.Phase.ToString())}'.{(job.Error is null ? "" : $" Error: {job.Error}")}"

@@ -33,7 +33,7 @@ public sealed class ExplanationOptions
     public int MaxShapEvaluations { get; set; } = 2_000_000;
 
     /// <summary>
-    /// Maximum requests for SHAP values that are running or waiting on a silo. A silo processes one SHAP request at a time. Requests beyond
+    /// Maximum number of running or queued SHAP requests per silo. A silo processes one SHAP request at a time. Requests beyond
     /// the limit are rejected with an overload error.
     /// </summary>
     /// <value>The default is 8.</value>

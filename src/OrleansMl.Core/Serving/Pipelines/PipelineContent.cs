@@ -27,14 +27,14 @@ internal sealed record PipelineContent
 
     [Key(
         "The kind of prediction that the pipeline makes, such as classification.",
-        Unset = "the models' task, if they agree"
+        Unset = "the task of the pipeline's models, if all have the same"
     )]
     [Words("classification", "binary", "regression", "unknown")]
     public string? Task { get; init; }
 
     [Key(
         "The class labels, in the order of the class indexes.",
-        Unset = "the models' labels, if they agree"
+        Unset = "the labels that the pipeline's models use, if all use the same"
     )]
     [Count(1, PipelineLimits.MaxValues)]
     [Text("a label", 1_000)]

@@ -130,7 +130,7 @@ public static class PipelinePlanner
             reading.ReportKey(
                 "",
                 "steps",
-                $"expected a chain of at most {PipelineLimits.MaxDepth} dependent steps, but the longest chain has {builder.Depth}. Each condition counts as a step."
+                $"the pipeline is too deep: expected a chain of at most {PipelineLimits.MaxDepth} dependent steps, got {builder.Depth}. Each condition counts as a step."
             );
     }
 

@@ -25,7 +25,7 @@ internal sealed record PipelineStep : ModelCall
     public string? When { get; init; }
 
     [Key(
-        "The name of a conditional step. This step runs only on the rows that the named step skipped."
+        "Makes this step the 'else' branch of the step that you name here. The branch runs only on rows that fail that step's 'when' condition."
     )]
     [Text("a step's name", 64)]
     public string? Otherwise { get; init; }
@@ -48,7 +48,7 @@ internal sealed record PipelineStep : ModelCall
     public IReadOnlyList<PipelineStage> Stages { get; init; } = [];
 
     [Key(
-        "Outputs that every stage's model must provide. Each output must have the same type in all stages.",
+        "The outputs that every model in the cascade must provide. Each output must have the same type in all stages.",
         For = "cascade",
         Required = true
     )]
@@ -75,7 +75,7 @@ internal sealed record PipelineStep : ModelCall
     public IReadOnlyList<double>? Weights { get; init; }
 
     [Key(
-        "The values to merge, in order of preference. Each row gets the first of these values that is available for it.",
+        "The values to merge, in order of preference. For each row, the first available value is used.",
         For = "merge",
         Required = true
     )]

@@ -105,7 +105,7 @@ internal sealed class StepPlanner(
                     "accept",
                     last
                         ? "the last stage handles all remaining rows of the cascade; remove its condition."
-                        : "expected a condition: without one, no row would reach the next stage."
+                        : "expected a condition: without one, this stage would accept every row, and no row would reach the next stage."
                 );
             if (models.Read(stage) is not { } signature || Bind(stage, signature) is not { } inputs)
                 return false;
@@ -191,7 +191,7 @@ internal sealed class StepPlanner(
             return reading.Refuse<bool>(
                 step.Path,
                 "first_of",
-                "some rows might have none of these values, because each value depends on a condition. End 'first_of' with a value that is computed for every row. Alternatively, list the outputs of both a 'when' step and its 'otherwise' step."
+                "every value to merge depends on a condition, so some rows might get no value. End 'first_of' with a value that is computed for every row. Alternatively, merge both branches of the condition: the 'when' step and its 'otherwise' step."
             );
         var name = step.Name;
         builder.Add(

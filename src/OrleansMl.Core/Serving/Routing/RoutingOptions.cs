@@ -37,7 +37,7 @@ public sealed class RoutingOptions
     public int MaxRoutes { get; set; } = 10_000;
 
     /// <summary>
-    /// Maximum seconds that a silo waits for the required model versions to load after a model's route changes. While the versions load,
+    /// When a model's route changes, a silo waits up to this many seconds for the versions in the new route to load. While the versions load,
     /// the silo keeps using the old route.
     /// </summary>
     /// <value>The default is 60.</value>

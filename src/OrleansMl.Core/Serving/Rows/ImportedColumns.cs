@@ -144,7 +144,7 @@ public static class ImportedColumns
                 {
                     Inputs = inputs,
                 },
-                $"Columns were matched by name: {string.Join(", ", renamed.Take(MaxNamed))}{(renamed.Count > MaxNamed ? ", and so on" : "")}."
+                $"Columns were matched to the model's inputs by name: {string.Join(", ", renamed.Take(MaxNamed))}{(renamed.Count > MaxNamed ? ", and so on" : "")}."
             );
     }
 

@@ -58,7 +58,7 @@ public static partial class Imputations
             counts.Count > JobNotes.MaxNamed
                 ? $"; and {Plurals.Count(counts.Count - JobNotes.MaxNamed, "more column")}"
                 : "";
-        return $"Missing values were imputed in columns that were complete in training: {string.Join("; ", counts.Take(JobNotes.MaxNamed))}{more}.";
+        return $"Missing values were imputed in columns that had no missing values in training: {string.Join("; ", counts.Take(JobNotes.MaxNamed))}{more}.";
     }
 
     [GeneratedRegex(

@@ -45,11 +45,11 @@ public static class SequencePolicyChecks
             if (input is null || output is null)
                 continue;
             if (input.Datatype != output.Datatype)
-                yield return $"sequences.states: input '{input.Name}' has datatype {input.Datatype}, but output '{output.Name}' has {output.Datatype}.";
+                yield return $"sequences.states: input '{input.Name}' has datatype {input.Datatype}, but output '{output.Name}' has {output.Datatype}. They must match, because the output is fed back into the input.";
             if (!Meets(input.Shape, output.Shape))
-                yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but output '{output.Name}' has {Write(output.Shape)}.";
+                yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but output '{output.Name}' has {Write(output.Shape)}. They must match, because the output is fed back into the input.";
             if (state.Shape is { } shape && !Meets(input.Shape, shape))
-                yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but its initial shape is {Write(shape)}.";
+                yield return $"sequences.states: input '{input.Name}' has shape {Write(input.Shape)}, but the policy gives its initial state the shape {Write(shape)}.";
             if (state.Initial is not null && input.Datatype == TensorDatatypes.Bytes)
                 yield return $"sequences.states: input '{input.Name}' has datatype BYTES and always starts as empty strings; omit 'initial'.";
             bytes += InitialState.BytesOf(state, input);

@@ -42,7 +42,7 @@ public static class CanaryRules
         if (!SharesCalls(status, evidence.Aliased))
             return new(
                 CanaryMove.GiveWay,
-                $"alias '{policy.Alias}' was moved outside the canary rollout: it now points to {(evidence.Aliased == 0 ? "no version" : $"version {evidence.Aliased}")}"
+                $"alias '{policy.Alias}' was changed by something other than the canary rollout: it now points to {(evidence.Aliased == 0 ? "no version" : $"version {evidence.Aliased}")}"
             );
         if (Breach(policy, evidence) is { } breach)
             return new(CanaryMove.RollBack, breach);

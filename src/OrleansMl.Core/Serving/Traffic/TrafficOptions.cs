@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Core.Serving.Traffic;
 
 /// <summary>
-/// How often a silo reports request counts for models with a traffic policy. This section also limits shadow calls, which are copies of
-/// live requests that are sent to another model version for comparison.
+/// How often a silo reports request counts for models with a traffic policy. This section also limits shadow calls. A shadow call
+/// sends a copy of a live request to another model version for comparison.
 /// </summary>
 public sealed class TrafficOptions
 {

@@ -7,7 +7,7 @@ public sealed record AdversarialConfig
 {
     /// <summary>The largest change of a value, in the unit of <see cref="PerturbationRange"/>.</summary>
     [Key(
-        "The most that the attack may change any input value (L∞ norm). For images, pixel values range from 0 to 1. For numbers and vectors, the unit is the column's standard deviation."
+        "The most that the attack may change any input value (L∞ norm). For images, pixel values range from 0 to 1. For numbers and vectors, the change is measured in standard deviations of the column."
     )]
     [Range(0, 10, Above = true)]
     public required double Epsilon { get; init; }

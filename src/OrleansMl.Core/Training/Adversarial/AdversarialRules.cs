@@ -36,7 +36,7 @@ internal static class AdversarialRules
                 ? []
                 : (string[])
                     [
-                        $"Adversarial training does not change {string.Join(", ", unchanged.Take(10))}{more}. It changes only pixels, numbers and vectors. An integer column changes only if ε times its standard deviation is at least 1.",
+                        $"Adversarial training does not change {string.Join(", ", unchanged.Take(10))}{more}. It changes only pixels, numbers and vectors. To change an integer column, the attack's budget (ε × the column's standard deviation) must be at least 1.",
                     ],
         ];
     }
@@ -50,7 +50,7 @@ internal static class AdversarialRules
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
             return "adversarial training cannot be combined with the newton optimizer, which does not train in batches; use adam.";
         if (changed.Length == 0)
-            return $"the attack cannot change any input at epsilon {epsilon}. Adversarial training changes only images, numbers and vectors. An integer column changes only if epsilon times its standard deviation is at least 1. Raise epsilon, or remove this setting.";
+            return $"the attack cannot change any input at epsilon {epsilon}. Adversarial training changes only images, numbers and vectors. To change an integer column, the attack's budget (epsilon × the column's standard deviation) must be at least 1. Raise epsilon, or remove this setting.";
         if (epsilon >= 0.5 && changed.Any(input => input.Transform is ImageTransform))
             return $"expected an epsilon below 0.5 for images, got {epsilon}. An attack that strong can turn every image gray. Pixel values range from 0 to 1, so an epsilon of 8/255 is written as 0.031.";
         return null;

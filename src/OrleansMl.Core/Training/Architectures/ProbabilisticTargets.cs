@@ -69,7 +69,7 @@ public static class ProbabilisticTargets
 
             var columns = ColumnsOf(head, dataset);
             var training = columns is null
-                ? $"'{head.Column}' is trained on hard labels, because the classes in the dataset's probabilistic labels differ from the model's classes."
+                ? $"'{head.Column}' is trained on hard labels, because the dataset's soft labels cover different classes than the model predicts."
                 : $"'{head.Column}' is trained on probabilistic labels.";
             yield return $"{training} Training, validation and cross-validation scores measure agreement with the label model, not true accuracy.";
 

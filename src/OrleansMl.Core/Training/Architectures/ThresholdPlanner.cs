@@ -30,7 +30,7 @@ internal static class ThresholdPlanner
                 ? head
                 : column.Refuse<HeadPlan>(
                     output.Threshold is null ? "positive_class" : "threshold",
-                    $"expected an output with two classes, but '{column.Name}' has {labels.Count:N0}; remove this key."
+                    $"expected an output with two classes, but '{column.Name}' has {labels.Count:N0}; remove this setting."
                 );
         if (output.PositiveClass is { } named && !labels.Contains(named))
             return column.Refuse<HeadPlan>(
@@ -115,7 +115,7 @@ internal static class ThresholdPlanner
             let prefix = MetricNames.Prefix(head.Name, model.Heads.Count)
             from name in MetricNames.OfTwoClasses
             where metrics.Contains(prefix + name)
-            select $"'{prefix}{name}' needs two classes, but '{head.Column}' has {head.Classes.Count:N0}; use '{prefix}macro_{name}'.";
+            select $"the metric '{prefix}{name}' needs two classes, but '{head.Column}' has {head.Classes.Count:N0}; use '{prefix}macro_{name}'.";
         return problems.FirstOrDefault();
     }
 

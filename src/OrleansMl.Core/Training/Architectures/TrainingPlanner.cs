@@ -268,7 +268,7 @@ public static class TrainingPlanner
                 reading.ReportKey(
                     "trainer.optimizer",
                     "type",
-                    "the newton optimizer supports only linear and logistic models (passthrough or one_hot inputs, no hidden layers, and a mean_squared or cross-entropy loss); use adam."
+                    "the newton optimizer supports only linear and logistic models; use adam. A supported model has passthrough or one_hot inputs, no hidden layers, and a mean_squared or cross-entropy loss."
                 );
             return;
         }

@@ -13,7 +13,7 @@ public sealed record CheckpointConfig
     /// <summary>Seconds between checkpoints; null: by steps alone.</summary>
     [Key(
         "Seconds between checkpoints. If every_steps is also set, a checkpoint is saved when either interval is reached.",
-        Unset = "60, or as low as 10 for small networks on several slots; none if every_steps is set"
+        Unset = "60 (as low as 10 in distributed training of small networks); off if you set only every_steps"
     )]
     [Range(1, 86_400)]
     public double? EverySeconds

@@ -18,7 +18,7 @@ public sealed record CombinerConfig : DenseConfig
 
     /// <summary>The most training rows that a kernel model keeps.</summary>
     [Key(
-        "Maximum number of training rows that a kernel model stores. The model predicts by comparing a new row with the stored rows. If there are more training rows, it uses the Nyström approximation.",
+        "Maximum number of training rows that a kernel model stores. The model predicts by comparing a new row with the stored rows. If the training data exceeds this limit, the model uses the Nyström approximation.",
         For = "kernel"
     )]
     [Range(1, 8_000)]

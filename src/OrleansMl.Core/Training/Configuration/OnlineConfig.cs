@@ -34,7 +34,7 @@ public sealed record OnlineConfig
 
     /// <summary>Events by which weights are compared.</summary>
     [Key(
-        "Number of events per evaluation window. The run remembers the weights from its best window so far. If a later window has a clearly higher loss, the remembered weights are tested on that window's events. If those weights do clearly better, the model is rolled back to them."
+        "Number of events per evaluation window. The run remembers the weights from its best window so far. If the loss is clearly higher in a later window, the run tests the remembered weights on the same events. If they clearly beat the current weights, the run rolls back to them."
     )]
     [Range(10, 100_000)]
     public int Window { get; init; } = 1_000;

@@ -36,12 +36,12 @@ public sealed record OptimizerConfig
     public bool Nesterov { get; init; }
 
     /// <summary>Adam's first decay.</summary>
-    [Key("Decay of the gradients' running mean.", For = Adaptive)]
+    [Key("Decay rate for the moving average of gradients.", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta1 { get; init; } = 0.9;
 
     /// <summary>Adam's second decay.</summary>
-    [Key("Decay of the squared gradients' running mean.", For = Adaptive)]
+    [Key("Decay rate for the moving average of squared gradients.", For = Adaptive)]
     [Range(0, 1, Below = true)]
     public double Beta2 { get; init; } = 0.999;
 

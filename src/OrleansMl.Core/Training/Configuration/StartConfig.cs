@@ -15,7 +15,7 @@ public sealed record StartConfig
 
     /// <summary>What is taken of it.</summary>
     [Key(
-        "The weights to reuse: all weights with matching shapes, or only the trunk (encoders and combiner). If only the trunk is reused, the output layers are newly initialized."
+        "Which weights to copy from the earlier model: all whose shapes match, or only the trunk (encoders and combiner). If only the trunk is reused, the output layers are newly initialized."
     )]
     public StartPart Take { get; init; }
 
@@ -41,7 +41,7 @@ public sealed record StartConfig
 
     /// <summary>Whether the first training begins with nothing.</summary>
     [Key(
-        "Train from scratch if the version does not exist yet, instead of failing.",
+        "If the version to start from does not exist yet, train from scratch instead of failing.",
         Name = "optional",
         Alias = "if_there"
     )]

@@ -9,7 +9,7 @@ public sealed record TrainerConfig
     /// <summary>The optimizer.</summary>
     [Key(
         "The optimizer.",
-        Unset = "newton for linear and logistic models unless a setting requires gradient descent, else adam"
+        Unset = "adam; linear and logistic models use newton if their settings allow it"
     )]
     public OptimizerConfig Optimizer { get; init; } = new();
 

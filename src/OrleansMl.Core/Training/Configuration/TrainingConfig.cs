@@ -32,7 +32,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>What to train on.</summary>
     [Key(
-        "The training dataset. By default, the run uses the version that is the latest when you submit it."
+        "The training dataset. By default, the run uses the dataset's latest version at the time of submission."
     )]
     [Text(
         "a dataset name, optionally with a version: fashion, fashion@3 or fashion@latest",
@@ -119,7 +119,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Earlier rows that are learnt again beside new ones; null: the data decides.</summary>
     [Key(
-        "The number of earlier rows to mix in when training on new rows, so that the model does not forget them. The earlier rows are sampled equally from each class.",
+        "The number of old rows to mix in with the new ones, to prevent forgetting. The old rows are sampled equally from each class.",
         Unset = "the number of new rows, clamped to between 5,000 and 100,000; no rows are replayed if consolidation or distillation is used"
     )]
     [Range(0, 10_000_000)]
@@ -147,7 +147,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>How the training is shared between slots; null: it runs on one.</summary>
     [Key(
-        "Enables data-parallel training, in which each of several compute slots trains on a shard of the rows. If omitted, training uses one slot."
+        "Enables data-parallel training across several compute slots. Each slot trains on a shard of the rows. If omitted, training uses one slot."
     )]
     [Form(typeof(ShorthandMappingRule), typeof(WorkersConfig))]
     public WorkersConfig? Workers { get; init; }

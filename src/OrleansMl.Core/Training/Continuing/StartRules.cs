@@ -53,14 +53,14 @@ internal static class StartRules
                 "",
                 "rows",
                 start.Dataset is { } other
-                    ? $"{start.Version} was trained on {other}, so there is no way to tell which rows of {dataset.Id} are new; remove 'rows' to train on all rows."
-                    : $"the training dataset of {start.Version} is unknown; remove 'rows' to train on all rows."
+                    ? $"{start.Version} was trained on {other}, so there is no way to tell which rows of {dataset.Id} are new; remove 'rows: new' to train on all rows."
+                    : $"the training dataset of {start.Version} is unknown, so the new rows cannot be identified; remove 'rows: new' to train on all rows."
             );
         else if (start.NewRowsOf(dataset) == 0)
             reading.ReportKey(
                 "",
                 "rows",
-                $"{dataset.Id} has no new rows since {start.Version} was trained on {start.Dataset}; append rows to the dataset, or remove 'rows'."
+                $"{dataset.Id} has no new rows since {start.Version} was trained on {start.Dataset}; append rows to the dataset, or remove 'rows: new'."
             );
     }
 
@@ -146,7 +146,7 @@ internal static class StartRules
         {
             if (start.Head(head.Name) is { } earlier && earlier.Type == head.Type)
                 Report(
-                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', but that output now has the classes {Names(head.Classes)}; keep the classes and their order, or remove start_from."
+                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', but that output now has the classes {Names(head.Classes)}. Use the original classes in their original order, or remove start_from."
                 );
         }
 
@@ -159,7 +159,7 @@ internal static class StartRules
                 && start.Plan.Trees!.DirectionOf(earlier.Name, earlier.Column) != direction
             )
                 Report(
-                    $"the trees of {start.Version} were trained without this monotone constraint on '{input.Column}', so the model would not be monotone; remove the constraint, or remove start_from."
+                    $"the trees of {start.Version} were trained without this monotone constraint on '{input.Column}', so a model that builds on them would not be monotone; remove the constraint, or remove start_from."
                 );
         }
         return !reading.Failed;

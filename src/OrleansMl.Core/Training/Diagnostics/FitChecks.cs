@@ -121,7 +121,7 @@ public sealed class FitChecks(
             "Add hidden layers or widen them, reduce dropout and regularization, train longer, or try model_type: trees.";
         if (IsTrees)
             advice =
-                "Raise trees.num_iterations, trees.learning_rate or trees.num_leaves, or lower trees.min_data_in_leaf and the penalties.";
+                "Raise trees.num_iterations, trees.learning_rate or trees.num_leaves. Alternatively, lower trees.min_data_in_leaf and the L1 and L2 penalties.";
         else if (plan.Members.Count == 0 && plan.Model.IsKernel())
             advice =
                 "Lower trainer.optimizer.penalty or combiner.length_scale, or raise combiner.centers.";
@@ -178,7 +178,7 @@ public sealed class FitChecks(
                 $"The model memorized noise: it fits '{fit.Head.Column}' in training, but only guesses on other rows.",
             Figure = fit.Compare(fit.SkillMetric),
             Advice =
-                "Check that the labels belong to their rows, and remove identifier-like inputs. With a split by time or group, the held-out rows may also differ from the training rows.",
+                "Check that each label is attached to the right row, and remove identifier-like inputs. If the data is split by time or group, the cause may also be a distribution shift between the splits.",
         };
     }
 
@@ -209,9 +209,9 @@ public sealed class FitChecks(
         {
             Code = TrainingFindingCodes.Overfitting,
             Message =
-                $"The model overfits '{fit.Head.Column}': it memorizes training rows, and any noise in their labels.",
+                $"The model overfits '{fit.Head.Column}': it memorizes training rows, including any noise in their labels.",
             Figure = figure,
-            Advice = fit.IsNumber ? remedy : $"{remedy} 'oml dataset screen' finds wrong labels.",
+            Advice = fit.IsNumber ? remedy : $"{remedy} To find wrong labels, run 'oml dataset screen'.",
         };
     }
 
@@ -268,7 +268,7 @@ public sealed class FitChecks(
             Figure =
                 $"the largest update was {ratio:G2} of the weights, where 0.001 to 0.01 is typical",
             Advice =
-                $"Raise trainer.optimizer.learning_rate from {plan.Trainer.Optimizer.LearningRate:G3} by a factor of 10 to 100.",
+                $"Raise trainer.optimizer.learning_rate (currently {plan.Trainer.Optimizer.LearningRate:G3}) by a factor of 10 to 100.",
         };
     }
 

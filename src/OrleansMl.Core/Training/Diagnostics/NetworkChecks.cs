@@ -91,7 +91,7 @@ public static class NetworkChecks
                 "The learning rate is too high: a single update is large enough to overwrite the learned weights.",
             Figure = $"one update of {name} {size}{spike}",
             Advice =
-                $"Lower {Rate} from {trainer.Optimizer.LearningRate:G3} by a factor of 10 to 100.",
+                $"Lower {Rate} (currently {trainer.Optimizer.LearningRate:G3}) by a factor of 10 to 100.",
         };
     }
 

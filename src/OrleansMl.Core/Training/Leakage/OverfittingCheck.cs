@@ -80,7 +80,7 @@ internal static class OverfittingCheck
             Column = head.Column,
             Message =
                 $"The model overfits '{head.Column}': {metric} is {trainScore:0.###} on the training rows and {score:0.###} on the {heldOut.Examples:N0} {heldOut.Split} rows. "
-                + $"{fix}, remove identifier-like inputs, or add rows. With a split by time or group, the held-out rows may also differ from the training rows.",
+                + $"{fix}, remove identifier-like inputs, or add rows. If the data is split by time or group, the cause may also be a distribution shift between the splits.",
         };
     }
 

@@ -12,7 +12,7 @@ internal static class TargetLeakageCheck
 
     /// <summary>The fix for a feature that a feature view computes from labels.</summary>
     public const string FeatureFix =
-        "If the feature aggregates past labels, its time window must end before the label of the current row becomes known. Either set a gap in the feature view (for example 'gap: 1d'), or set 'available_at' to the column that records when each label arrived.";
+        "A feature that aggregates past labels must not include the label being predicted, so its time window must end before that label arrives. Either set a gap in the feature view (for example 'gap: 1d'), or set 'available_at' to the column that records when each label arrived.";
 
     public static IReadOnlyList<TrainingWarning> Run(CheckedData data, RowSample sample)
     {
@@ -98,7 +98,7 @@ internal static class TargetLeakageCheck
                 $"{remove} If it is a timestamp column, import with --time so that the model is validated on later rows.",
             ColumnKind.Text
             or ColumnKind.Integer when data.Group is null && CouldIdentifyEntities(view) =>
-                $"{remove} If it identifies an entity with several rows, import with --group.",
+                $"{remove} If the column is an ID that several rows share, such as a customer ID, import with --group.",
             _ => remove,
         };
     }

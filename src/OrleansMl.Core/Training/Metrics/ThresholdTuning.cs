@@ -114,7 +114,7 @@ public static class ThresholdTuning
             return untuned with
             {
                 Warning =
-                    $"The threshold of '{head.Name}' could not be tuned and stays at 0.5. For tuning, the {rows} must contain both classes. Tuning also supports at most {ClassPredictions.MaxScores:N0} rows. If a class is missing, use more validation rows, or cross_validation.",
+                    $"The threshold of '{head.Name}' could not be tuned and stays at 0.5. For tuning, the {rows} must contain both classes. In addition, tuning is limited to {ClassPredictions.MaxScores:N0} rows. If a class is missing, use more validation rows, or cross_validation.",
             };
 
         // A probability of exactly 0 is above no threshold. The first candidate predicts no row as positive.
@@ -140,7 +140,7 @@ public static class ThresholdTuning
             return tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the tuning goal or the costs.",
+                    $"The tuned threshold of '{head.Name}' predicts the same class for all {rows}, so the predicted class is uninformative. Check the goal or the misclassification costs that you set under 'threshold'.",
             };
 
         var support = Math.Min(ranked.Positives, ranked.Negatives);
@@ -151,7 +151,7 @@ public static class ThresholdTuning
             : tuned with
             {
                 Warning =
-                    $"The tuned threshold of '{head.Name}' is based on only {support} of the {rows} and may miss its goal on new rows. Either one class is rare, or few rows are predicted as positive. Use more validation rows, enable cross_validation, or set a less extreme goal.",
+                    $"The tuned threshold of '{head.Name}' may be unreliable on new data, because it is based on only {support} of the {rows}. Either one class is rare, or few rows are predicted as positive. Use more validation rows, enable cross_validation, or relax the tuning goal.",
             };
     }
 

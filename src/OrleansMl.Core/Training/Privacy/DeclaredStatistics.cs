@@ -92,7 +92,7 @@ internal static class DeclaredStatistics
                 reading.ReportKey(
                     path,
                     "column",
-                    $"private training cannot compute the range or values of column '{name}' from the data. Declare them under privacy.columns, such as {name}: {example}."
+                    $"private training may not inspect the data to find the range or categories of column '{name}'. Declare them under privacy.columns, such as {name}: {example}."
                 );
         }
     }

@@ -136,7 +136,7 @@ internal static class PrivacyPlanner
                 reading.ReportKey(
                     "promotion",
                     $"when[{i}]",
-                    $"'{missing}' is not computed on a private dataset; use {string.Join(", ", available)}."
+                    $"the metric '{missing}' is not computed on a private dataset; use {string.Join(", ", available)}."
                 );
         }
     }

@@ -54,7 +54,7 @@ internal static class SplitWarnings
             Warn(
                 TrainingWarningCodes.GroupLeakage,
                 group,
-                $"Rows with the same '{group.Column}' have similar '{group.Target}' (correlation {group.Correlation:0.00}) and occur on both sides of the split. As a result, the {Scores(hasRandomHoldout, folds?.Group)} are probably too optimistic for a new '{group.Column}'. {groupFix(group.Column)}"
+                $"Rows with the same '{group.Column}' have similar '{group.Target}' values (correlation {group.Correlation:0.00}). These related rows occur on both sides of the split. As a result, the {Scores(hasRandomHoldout, folds?.Group)} are probably too optimistic for unseen values of '{group.Column}'. {groupFix(group.Column)}"
             ),
         ];
     }
@@ -69,7 +69,7 @@ internal static class SplitWarnings
             return column => $"Import the dataset with --{key} {column}.";
         if (foldsIgnoreIt)
             return column =>
-                $"Set cross_validation.{key} to {column}, or pass --{key} {column} to oml dataset import or oml auto.";
+                $"Set cross_validation.{key} to {column}, or pass --{key} {column} to 'oml dataset import' or 'oml auto'.";
         return null;
     }
 

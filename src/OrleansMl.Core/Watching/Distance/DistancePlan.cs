@@ -40,7 +40,7 @@ public sealed record DistancePlan(
             return null;
         if (reference is null || !columns.Known)
         {
-            problems.Add($"{Unavailable}: this version has no reference rows.");
+            problems.Add($"{Unavailable}: this model version has no reference rows to compare requests with.");
             return null;
         }
 

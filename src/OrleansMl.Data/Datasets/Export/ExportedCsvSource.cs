@@ -25,7 +25,7 @@ internal sealed class ExportedCsvSource : IRowSource
     {
         if (request.Files is not [var file] || request.Table != new TableOptions())
             throw new InvalidInputException(
-                $"Dataset '{request.Name}': the format '{Format}' requires exactly one file and does not accept table options."
+                $"Dataset '{request.Name}': the format '{Format}' requires exactly one file and does not accept table options such as 'separator'."
             );
 
         (_file, _options) = (file, options);

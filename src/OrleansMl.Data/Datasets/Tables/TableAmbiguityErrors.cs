@@ -13,7 +13,7 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
         var comma = NumberText.ValueOf(cell.Text, NumberText.Comma);
         return Ask(
             FormattableString.Invariant(
-                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set 'decimal-mark=.' to read {point}, or 'decimal-mark=,' to read {comma}."
+                $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {point} or {comma}. Set 'decimal-mark=.' if it means {point}, or 'decimal-mark=,' if it means {comma}."
             )
         );
     }
@@ -23,7 +23,7 @@ internal sealed class TableAmbiguityErrors(bool isWhole)
         _ = DateText.TryRead(cell.Text, out var date);
         var (day, month) = (Day(date.DayFirst), Day(date.MonthFirst));
         return Ask(
-            $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy to read {day}, or date-order=mdy to read {month}."
+            $"{cell.File}, column '{column}': {cell.Text} (line {cell.Line}) is ambiguous: it could be {day} or {month}. Set date-order=dmy if it means {day}, or date-order=mdy if it means {month}."
         );
     }
 

@@ -42,7 +42,7 @@ internal static class ManualLabelEndpoints
             .TakesQuery("count", CountText, JsonSchemaType.Integer)
             .TakesQuery(
                 "part",
-                "Labels are checked for mistakes in parts of about 20,000 rows. This parameter selects the part; default 1.",
+                "The search for wrong labels covers about 20,000 rows at a time. This parameter selects which part of the data to search; default 1.",
                 JsonSchemaType.Integer
             );
         labeling

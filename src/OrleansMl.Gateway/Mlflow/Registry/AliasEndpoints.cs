@@ -85,7 +85,7 @@ internal static class AliasEndpoints
             version.Version,
             alias == PromotionPolicy.ChampionAlias
                 ? "If you only want to load this version in Python, give it a different alias."
-                : "To stop serving the alias, delete it first."
+                : "If you no longer need to serve those requests, delete the alias first."
         );
         if (model.State.IsServable(version.Version))
             await call.Service<VersionWarmUp>()

@@ -107,7 +107,7 @@ internal static class RegisteredModelEndpoints
             );
         }
         throw new InvalidInputException(
-            $"Cannot derive a unique OrleansMl model name from the MLflow name '{name}', because too many models have nearly the same name. Change at least one letter (a to z) or digit in the name."
+            $"Too many models have a name similar to '{name}', so OrleansMl cannot derive a unique name for this model. Change at least one letter (a to z) or digit in the name."
         );
     }
 

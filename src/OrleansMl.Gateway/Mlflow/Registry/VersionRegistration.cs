@@ -127,7 +127,7 @@ internal sealed class VersionRegistration(MlflowCall call)
         // The same rule as for 'oml model import': a new servable version can receive traffic at once.
         if (!Caller.May(call.Context, Permission.Operate, ResourceKind.Model, model))
             throw RequestException.InsufficientScope(
-                $"'{By}' is not allowed to register an ONNX version of '{model}', because the cluster would serve it. That requires one of the roles {RolePermissions.RolesWith(Permission.Operate)}."
+                $"'{By}' is not allowed to register an ONNX version of '{model}'. The cluster serves ONNX versions, so registering them requires one of the roles {RolePermissions.RolesWith(Permission.Operate)}."
             );
 
         var version = source.Copied is { } copied

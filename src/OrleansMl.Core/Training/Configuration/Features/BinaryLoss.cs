@@ -13,7 +13,7 @@ public sealed record BinaryLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "Weights of the classes 'false' and 'true'. If set to 'none', both weights are 1. If set to 'balanced', each weight is total rows / (2 × rows of the class). In an explicit mapping, an omitted class has weight 1.",
+        "Weights of the classes 'false' and 'true'. If set to 'none', both weights are 1. If set to 'balanced', classes are weighted by inverse frequency: total rows / (2 × rows in the class). In an explicit mapping, an omitted class has weight 1.",
         For = "binary_cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "'true' and 'false'", 2)]

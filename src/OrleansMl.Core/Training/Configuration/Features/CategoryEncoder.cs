@@ -7,7 +7,7 @@ public sealed record CategoryEncoder : EncoderConfig
 {
     /// <inheritdoc/>
     [Key(
-        "The encoder type. The default is 'one_hot' if the model is fitted with the 'newton' optimizer (see trainer.optimizer). It is also 'one_hot' for a new linear model in online or private training.",
+        "The encoder type. The default is 'one_hot' if the model is fitted with the 'newton' optimizer (see trainer.optimizer). Online and private training also default to 'one_hot' when they train a linear model from scratch.",
         Name = "type"
     )]
     [Words("embedding", "one_hot")]

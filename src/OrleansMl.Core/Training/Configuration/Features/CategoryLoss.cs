@@ -13,7 +13,7 @@ public sealed record CategoryLoss : LossConfig
 
     /// <inheritdoc/>
     [Key(
-        "Class weights. The value 'none' gives every class weight 1. The value 'balanced' gives each class the weight total rows / (number of classes × rows of the class). In an explicit mapping, an omitted label has weight 1.",
+        "Class weights. The value 'none' gives every class weight 1. The value 'balanced' weights classes by inverse frequency: total rows / (number of classes × rows in the class). In an explicit mapping, an omitted label has weight 1.",
         For = "cross_entropy"
     )]
     [Form(typeof(ClassWeightsRule), "labels", 10_000)]

@@ -42,7 +42,7 @@ public sealed record ImageEncoder : EncoderConfig
 
     /// <summary>Cnn: pooling.</summary>
     [Key(
-        "The pooling that follows the convolutions. If the activation function is non-decreasing, pooling runs before the activation, which gives the same result with less computation.",
+        "The pooling that follows the convolutions. To save computation, pooling runs before a non-decreasing activation such as relu. This order gives the same result.",
         For = "cnn"
     )]
     [Words("max", "none")]

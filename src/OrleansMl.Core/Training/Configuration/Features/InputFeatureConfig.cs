@@ -14,7 +14,7 @@ public sealed record InputFeatureConfig
 
     /// <summary>Its name.</summary>
     [Key(
-        "The feature's name. The served model uses this name for the corresponding input. It is also used as a prefix in the names of the feature's weights."
+        "The feature's name. The served model uses this name for the corresponding input. The names of the feature's weights also include it as a prefix."
     )]
     [Text(
         "a name of 1 to 64 ASCII letters, digits, '_' and '-', beginning with a letter or '_' (if the column has another name, write for example { name: buero, column: Büro })",
@@ -24,7 +24,7 @@ public sealed record InputFeatureConfig
     public required string Name { get; init; }
 
     /// <summary>The dataset's column.</summary>
-    [Key("The dataset's column.", Unset = "the feature's name")]
+    [Key("The dataset column that this input reads.", Unset = "the feature's name")]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string Column
     {
@@ -34,11 +34,11 @@ public sealed record InputFeatureConfig
 
     /// <summary>How raw values are changed.</summary>
     [Key("Preprocessing of numeric values.", For = "number", As = typeof(NumberPreprocessing))]
-    [Key("The vocabulary.", For = "category", As = typeof(CategoryPreprocessing))]
+    [Key("How the vocabulary of categories is built.", For = "category", As = typeof(CategoryPreprocessing))]
     [Key("How missing values are filled.", For = "binary", As = typeof(BinaryPreprocessing))]
     [Key("How pixels are scaled.", For = "image", As = typeof(ImagePreprocessing))]
-    [Key("How elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]
-    [Key("The tag vocabulary.", For = "tags", As = typeof(TagPreprocessing))]
+    [Key("How the vector's elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]
+    [Key("How the vocabulary of tags is built.", For = "tags", As = typeof(TagPreprocessing))]
     [Key("How text is vectorized.", For = "text", As = typeof(TextPreprocessing))]
     public PreprocessingConfig Preprocessing { get; init; } =
         new() { Missing = MissingValueKind.Mean };

@@ -27,7 +27,7 @@ public sealed record OutputFeatureConfig
     public required string Name { get; init; }
 
     /// <summary>The dataset's column; a representation has none.</summary>
-    [Key("The dataset's column.", Unset = "the feature's name")]
+    [Key("The dataset column to predict.", Unset = "the feature's name")]
     [Text(ConfigTexts.Column, ConfigTexts.ColumnLength)]
     public string Column
     {
@@ -36,7 +36,7 @@ public sealed record OutputFeatureConfig
     }
 
     /// <summary>Ordinal: the labels from the least to the most; none: whole numbers, by size.</summary>
-    [Key("The labels in ascending order.", For = "ordinal", Unset = "integers in numeric order")]
+    [Key("The class labels, from lowest to highest.", For = "ordinal", Unset = "integers in numeric order")]
     [Count(2, 1_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Order { get; init; } = [];
@@ -64,7 +64,7 @@ public sealed record OutputFeatureConfig
     [Key(
         "The decision threshold for an output with two classes. It is either fixed or tuned. Tuning uses validation rows or out-of-fold predictions.",
         For = "category binary",
-        Unset = "0.5, or the threshold of the start_from version"
+        Unset = "0.5; a fine-tuned model inherits the threshold of its start_from version"
     )]
     [Form(typeof(ThresholdRule))]
     public ThresholdConfig? Threshold { get; init; }

@@ -142,7 +142,7 @@ internal static class ModelKindRules
             reading.ReportKey(
                 "",
                 key,
-                "this setting applies only to a neural network's weights. A warm start of boosted trees leaves the existing trees unchanged, so remove the setting."
+                "this setting applies only to a neural network's weights; remove it. A warm start of boosted trees leaves the existing trees unchanged."
             );
         for (var i = 0; i < config.Inputs.Count; i++)
         {

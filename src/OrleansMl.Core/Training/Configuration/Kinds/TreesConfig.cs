@@ -87,7 +87,7 @@ public sealed record TreesConfig
 
     /// <summary>Which way answers go with an input: 1, -1 or 0.</summary>
     [Key(
-        "Monotone constraints, keyed by input or column name. With 1, a larger input value never lowers the prediction. With -1, a larger input value never raises the prediction. Not supported for categorical inputs or with a quantile or mean_absolute loss.",
+        "Monotone constraints, keyed by input or column name. With 1, a larger input value never lowers the prediction. With -1, a larger input value never raises the prediction. Categorical inputs cannot be constrained. The quantile and mean_absolute losses do not support constraints.",
         Unset = "none"
     )]
     [Count(1, 1_000, Keys = "input names")]
