@@ -107,7 +107,6 @@ public sealed class DataOptions : ICheckedOptions
     /// <summary>
     /// Maximum bytes of memory that an import uses to count how often each distinct value occurs in each column.
     /// Once this memory is used up, the import counts only values that it has already seen.
-    ///
     /// The dataset's statistics mark the affected columns as truncated. Default 64 MiB.
     /// </summary>
     [Range(0, double.PositiveInfinity)]
