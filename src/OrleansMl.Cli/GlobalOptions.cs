@@ -28,7 +28,7 @@ internal static class GlobalOptions
     public static Option<bool> Json { get; } =
         new("--json")
         {
-            Description = "Write JSON, for scripts; errors go to standard error as JSON too.",
+            Description = "Write the output as JSON. Errors are also written as JSON, to standard error.",
             Recursive = true,
         };
 

@@ -43,7 +43,7 @@ internal static class TableFlags
         );
         var keepWords = command.Option<bool?>(
             "--keep-words",
-            "Keep strings like 'NA' in text columns instead of reading them as missing values."
+            "In text columns, read strings such as 'NA' as ordinary text, not as missing values."
         );
         var sheet = command.Option<string?>(
             "--sheet NAME",

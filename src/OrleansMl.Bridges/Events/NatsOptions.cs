@@ -19,10 +19,10 @@ public sealed class NatsOptions : ICheckedOptions
     /// <value>The default is empty: no bridges.</value>
     public string Url { get; set; } = "";
 
-    /// <summary>The NATS credentials file. Leave the option empty if the server does not require it.</summary>
+    /// <summary>The NATS credentials file. Leave the option empty if the server does not require one.</summary>
     public string CredentialsFile { get; set; } = "";
 
-    /// <summary>The NATS user name. Leave the option empty if the server does not require it.</summary>
+    /// <summary>The NATS user name. Leave the option empty if the server does not require one.</summary>
     public string Username { get; set; } = "";
 
     /// <summary>The user's password.</summary>

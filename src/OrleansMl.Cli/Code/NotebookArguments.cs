@@ -31,7 +31,7 @@ internal sealed class NotebookArguments
         _strings = Add(
             "-r",
             "--parameter-raw NAME=VALUE",
-            "A parameter that is always a string; repeatable."
+            "A notebook parameter whose value is always passed as a string; repeatable."
         );
         _yaml = Add(
             "-y",

@@ -21,7 +21,7 @@ internal static class ScriptCommand
         );
         var path = command.Argument<string>(
             "PATH",
-            "A Python script, a C# file-based program, or a folder with one."
+            "A Python script, a C# file-based program, or a folder that contains the script or program."
         );
         var arguments = command.Argument<string[]>("ARGS", "The script's arguments, after '--'.");
         arguments.Arity = ArgumentArity.ZeroOrMore;

@@ -29,7 +29,7 @@ internal static class DatasetPrivacyCommand
         );
         var file = command.Option<string?>(
             "--set FILE",
-            "A file that sets the privacy budget. The file also declares each column's range or possible values, which are treated as public. '-' reads standard input."
+            "A file that sets the privacy budget. The file also declares the range or the possible values of each column. These declarations are treated as public knowledge. '-' reads standard input."
         );
         var epsilon = command.Option<double?>(
             "--epsilon",
@@ -41,7 +41,7 @@ internal static class DatasetPrivacyCommand
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. Default: the number that was set earlier. The first time, the default is the actual row count, rounded to one significant digit."
+            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. Default: the number that you set earlier. If you never set one, the actual row count is used, rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",

@@ -27,7 +27,7 @@ internal static class PersonalDataFlags
             ),
             [PersonalDataAction.Pseudonymize] = command.Option<string[]>(
                 "--pseudonymize COLUMN",
-                "Replace this column's values with keyed hashes, in this version and later ones; repeatable."
+                "Replace this column's values with keyed hashes, in this and later versions of the dataset; repeatable."
             ),
             [PersonalDataAction.Redact] = command.Option<string[]>(
                 "--redact COLUMN",

@@ -6,12 +6,12 @@ namespace OrleansMl.Cli.Datasets;
 /// <summary>Options that say how rows are split; none given leaves the policy to the gateway.</summary>
 internal static class SplitOptions
 {
-    /// <summary>Adds them to a command; gives what reads them.</summary>
+    /// <summary>Adds the split options to a command, and returns a function that reads their values.</summary>
     public static Func<CliSession, SplitPolicy?> AddTo(Command command)
     {
         var kind = command.Option<string?>(
             "--split-by hash|random|COLUMN",
-            "How rows are assigned to splits. With 'hash' (the default), each row's split is chosen by a seeded hash of the row. With 'random', rows are assigned to splits at random, using a seed. If you pass a column name, each row's split is read from that column."
+            "How rows are assigned to splits. 'hash' (the default) assigns each row by a hash of its contents. 'random' assigns rows at random. Both use a seed. If you pass a column name, each row's split is read from that column."
         );
         var seed = command.Option<long?>("--seed", "Seed of the split.");
         var validation = command.Option<double?>(
@@ -20,7 +20,7 @@ internal static class SplitOptions
         );
         var test = command.Option<double?>(
             "--test",
-            "Fraction of rows in the test split; ignored when the files define their test rows."
+            "Fraction of rows in the test split. Ignored if the imported files already define a test split."
         );
         var stratify = command.Option<string?>(
             "--stratify COLUMN",

@@ -41,7 +41,7 @@ internal static class ModelFileCommands
         );
         var task = command.Option<string?>(
             "--task",
-            "The model's task. The default is classification if the model has class labels. If the model has no class labels, the task is inferred from the ONNX graph."
+            "The model's task. The default is classification if the model has class labels. Otherwise, the task is inferred from the ONNX graph."
         );
         task.AcceptOnlyFromAmong("classification", "binary", "regression", "unknown");
         var source = command.Option<string?>(

@@ -83,7 +83,7 @@ internal static class ModelHistoryCommand
 
         if (history.Versions.Any(version => version.IsScoredOnEvents))
             session.Note(
-                "note: Scores marked (events) come from online learning and were not measured on the test rows. To compare such a version with the others, run oml evaluate."
+                "note: Scores marked (events) come from online learning and were not measured on the test rows. To get comparable scores for those versions, run oml evaluate."
             );
     }
 

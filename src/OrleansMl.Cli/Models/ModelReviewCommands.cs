@@ -19,7 +19,7 @@ internal static class ModelReviewCommands
         var off = command.Option<bool>("--off", "Don't require approval.");
         var owner = command.Option<string?>(
             "--owner NAME",
-            "The only user who may approve or decline versions. By default, anyone who can change which version is served can also approve. A user who proposes a version cannot approve it."
+            "The only user who may approve or decline versions. By default, anyone with permission to change the served version can approve. A user who proposes a version cannot approve it."
         );
         command.Examples("oml model review churn --owner ann", "oml model review churn --off");
         return command.Runs(async session =>

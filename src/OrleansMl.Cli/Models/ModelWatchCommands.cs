@@ -109,7 +109,7 @@ internal static class ModelWatchCommands
         );
         if (watch.Quality.Any(q => q.Total.Metrics.Any(m => m.Measure is WatchMeasure.Brier)))
             session.Line(
-                "note: Brier is summed over classes, so it ranges from 0 to 2. For a binary classifier, this is twice the Brier score in a model report. CalibrationError uses the probability of the predicted class. In a binary classifier's report, 'ece' uses the probability of the positive class instead."
+                "note: Brier is summed over classes, so it ranges from 0 to 2. CalibrationError uses the probability of the predicted class. Model reports compute both metrics differently for binary classifiers. There, the Brier score is half as large, and the calibration error ('ece') uses the probability of the positive class."
             );
         foreach (
             var quality in watch.Quality.Where(q =>

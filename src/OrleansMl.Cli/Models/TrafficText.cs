@@ -71,7 +71,7 @@ internal static class TrafficText
             ("significant", m => m.Significant ? "yes" : "no")
         );
         session.Line(
-            "Significance is based on the always-valid p-value, which stays reliable however often you check it."
+            "Significance is based on the always-valid p-value, which stays reliable no matter how often you check it."
         );
         session.Line(
             "The confidence interval and the ordinary p-value are valid only if you chose the sample size in advance."

@@ -80,7 +80,7 @@ internal static class SearchCommand
     {
         var command = new Command(
             "start",
-            "Start the search that a file defines, and watch its progress."
+            "Start a search from a definition file and watch its progress."
         );
         var file = command.Argument<string>(
             "FILE",

@@ -11,7 +11,7 @@ internal static class BatchCommand
         var command = new Command("batch", "Score the rows of a dataset with a model.");
         var file = command.Argument<string>(
             "FILE",
-            "A YAML or JSON file with the definition. Use '-' to read standard input."
+            "A YAML or JSON file that defines the scoring job. Use '-' to read standard input."
         );
         var follow = command.Option<bool>(
             "--follow",

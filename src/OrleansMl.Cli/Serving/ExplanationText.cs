@@ -33,7 +33,7 @@ internal static class ExplanationText
     {
         if (explain.Method is ExplanationMethod.Shapley)
             session.Note(
-                "note: for a classifier, contributions are measured in raw scores, not probabilities (log-odds for two classes)."
+                "note: for a classifier, contributions are measured in raw scores, not probabilities. With two classes, the raw scores are log-odds."
             );
         if (explain.Class is null)
             session.Note(

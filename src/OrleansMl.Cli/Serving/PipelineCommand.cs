@@ -10,7 +10,7 @@ internal static class PipelineCommand
     public static Command Build() =>
         new Command(
             "pipeline",
-            "Save, check, list and show multi-model pipelines. To call a pipeline, run 'oml predict PIPELINE', as for a model."
+            "Save, check, list and show multi-model pipelines. Call a pipeline just like a model, with 'oml predict PIPELINE'."
         )
         {
             Save(),

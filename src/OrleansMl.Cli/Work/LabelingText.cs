@@ -106,7 +106,7 @@ internal static class LabelingText
             session.Line("computed the votes of all functions");
         else
             session.Line(
-                $"computed the votes of {Names(computed)}; those of the other {(cached == 1 ? "function" : $"{cached} functions")} were cached"
+                $"computed the votes of {Names(computed)}; the votes of the other {(cached == 1 ? "function" : $"{cached} functions")} were cached"
             );
     }
 

@@ -23,7 +23,7 @@ internal static class ScreeningText
                 $"({pixel.Y}, {pixel.X}, {pixel.Channel}) = {pixel.Value}"
             );
             session.Line(
-                $"BACKDOOR: {backdoor.Rows:N0} rows labeled '{backdoor.Label}' share a pattern in '{backdoor.Column}'. Most of these rows appear to belong to other classes. Pixels (y, x, channel): {string.Join(", ", pixels)}"
+                $"BACKDOOR: {backdoor.Rows:N0} rows labeled '{backdoor.Label}' share a pattern in '{backdoor.Column}'. Most of these rows appear to belong to other classes. The pattern's pixels (y, x, channel): {string.Join(", ", pixels)}"
             );
         }
 

@@ -113,7 +113,7 @@ internal static class WorkCommand
         );
         var accelerator = command.Option<string?>(
             "--accelerator",
-            "Run the task on a training silo, in a compute slot that has this accelerator. Without this option, the task takes no compute slot and runs on any silo that has capacity for this kind of task."
+            "Run the task on a training silo, in a compute slot that has this accelerator. By default, the task uses no compute slot and runs on any silo that has capacity for it."
         );
         accelerator.AcceptOnlyFromAmong("auto", "cpu", "cuda");
         var slots = command.Option(

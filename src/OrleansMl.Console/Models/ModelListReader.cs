@@ -88,7 +88,7 @@ internal sealed class ModelListReader(
         var (column, sign) = sort.StartsWith('-') ? (sort[1..], -1) : (sort, 1);
         if (column != "name" && !SortKeys.ContainsKey(column))
             throw RequestException.Invalid(
-                $"sort: expected name, {string.Join(", ", SortKeys.Keys)}, with a leading '-' for descending order; got '{sort}'."
+                $"sort: expected name, {string.Join(", ", SortKeys.Keys)}; got '{sort}'. For descending order, add a leading '-'."
             );
         if (column == "score" && rows.Count > MaxSortedByScore)
             throw RequestException.Invalid(

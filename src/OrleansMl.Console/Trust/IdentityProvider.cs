@@ -107,7 +107,7 @@ internal sealed partial class IdentityProvider(
         var reason = failure switch
         {
             null or AuthenticationFailureException =>
-                "The sign-in identifier (state) in the provider's response does not match any sign-in started in this browser. The sign-in may have expired or already been completed, or the browser may be blocking cookies.",
+                "The identity provider's response does not match any sign-in started in this browser (its 'state' is unknown). The sign-in may have expired or already been completed. Also check that the browser accepts cookies.",
             OpenIdConnectProtocolInvalidNonceException =>
                 "The ID token's one-time value (nonce) does not match any sign-in started in this browser.",
             SecurityTokenInvalidAudienceException =>

@@ -5,7 +5,7 @@ public sealed class SignInOptions
 {
     /// <summary>
     /// The identity provider that users sign in with. Give the name of an entry in <c>Security:Jwt:Issuers</c>. That entry must set
-    /// <c>Authority</c>. Its claim settings and role mapping are applied to each user's ID token. By default, users sign in only with API keys.
+    /// <c>Authority</c>. The entry also defines how the claims in a user's ID token are read and mapped to roles. By default, users sign in only with API keys.
     /// </summary>
     public string? Issuer { get; set; }
 

@@ -48,12 +48,12 @@ public abstract record CodeDocument : IUsesResources
         new Dictionary<string, string>();
 
     /// <summary>The name of the split column.</summary>
-    [Key("Write each row's split to an extra column with this name.", Unset = "no such column")]
+    [Key("Adds a column with this name to the datasets that the code reads. The column holds each row's split.", Unset = "no such column")]
     [Text("a column name", 200)]
     public string? SplitColumn { get; init; }
 
     /// <summary>The environment.</summary>
-    [Key("One of the environments that the operator has configured.")]
+    [Key("The environment to run the code in. The cluster's operator configures the available environments.")]
     [Text("an environment's name", 64, "^[a-z0-9][a-z0-9._-]*$")]
     public string Environment { get; init; } = DefaultEnvironment;
 
@@ -63,7 +63,7 @@ public abstract record CodeDocument : IUsesResources
     public string? Accelerator { get; init; }
 
     /// <summary>The labels that the silo must have.</summary>
-    [Key("Labels that the silo must have.", Unset = "any silo")]
+    [Key("Run the code only on a silo that has these labels.", Unset = "any silo")]
     [Count(1, 32, Keys = "label names")]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =
         new Dictionary<string, string>();

@@ -4,8 +4,7 @@ namespace OrleansMl.Core.Code;
 public sealed class CodeEnvironmentOptions
 {
     /// <summary>
-    /// The Python interpreter, or the folder of a virtual or conda environment. If <c>Image</c> is set, give the interpreter's command
-    /// inside the container. Default: <c>python3</c> on the <c>PATH</c>.
+    /// The Python interpreter, or the folder of a virtual or conda environment. If <c>Image</c> is set, give the command that starts Python inside the container. Default: <c>python3</c> on the <c>PATH</c>.
     /// </summary>
     public string? Python { get; set; }
 

@@ -19,12 +19,12 @@ public sealed class CodeOptions
     /// <summary>How the code is isolated: <c>None</c>, <c>Bubblewrap</c>, <c>Podman</c> or <c>Docker</c>. Default <c>None</c>.</summary>
     public CodeLauncher Launcher { get; set; }
 
-    /// <summary>The environments that tasks can choose, by name. If you do not define the environment <c>default</c>, it uses the programs on the silo's <c>PATH</c>.</summary>
+    /// <summary>The environments that tasks can choose, by name. An environment named <c>default</c> always exists. Unless you configure it, it uses the programs on the silo's <c>PATH</c>.</summary>
     public IDictionary<string, CodeEnvironmentOptions> Environments { get; set; } =
         new Dictionary<string, CodeEnvironmentOptions>();
 
     /// <summary>
-    /// The directory in which a working folder is created for each attempt to run a script or notebook. The directory must be outside the
+    /// The directory where scripts and notebooks run. Each attempt gets its own subfolder. The directory must be outside the
     /// silo's data folder. Default: the system's temporary directory.
     /// </summary>
     public string? WorkDirectory { get; set; }
@@ -42,11 +42,11 @@ public sealed class CodeOptions
     [Range(1, double.PositiveInfinity)]
     public long? MaxMemoryBytes { get; set; }
 
-    /// <summary>The maximum number of processes of each worker. Default 256.</summary>
+    /// <summary>The maximum number of processes that each worker may run. Default 256.</summary>
     [Range(1, 100_000)]
     public int MaxProcesses { get; set; } = 256;
 
-    /// <summary>The maximum size of the files that an attempt writes on one silo: outputs, checkpoint and temporary files. Default 20 GiB.</summary>
+    /// <summary>The disk space that a script or notebook may use on one silo, per attempt. Outputs, the checkpoint and temporary files all count. Default 20 GiB.</summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxDiskBytes { get; set; } = 20L << 30;
 
@@ -58,7 +58,7 @@ public sealed class CodeOptions
     public int MaxFiles { get; set; } = 2_000;
 
     /// <summary>
-    /// Maximum bytes of an attempt's standard output and error that are kept in full. If the output is longer, its beginning and end
+    /// Maximum bytes of console output (stdout and stderr) to keep for each attempt to run a script or notebook. If the output is longer, its beginning and end
     /// are kept and the middle is dropped. Default 16 MiB.
     /// </summary>
     [Range(1_024, 1 << 30)]

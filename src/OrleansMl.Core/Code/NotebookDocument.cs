@@ -20,7 +20,7 @@ public sealed partial record NotebookDocument : CodeDocument
     public string? Kernel { get; init; }
 
     /// <summary>The time limit of a cell.</summary>
-    [Key("The time limit of each cell.", Unset = "only the task's timeout")]
+    [Key("The time limit of each cell.", Unset = "none; only the task's timeout applies")]
     [Form(typeof(DurationRule))]
     public TimeSpan? CellTimeout { get; init; }
 

@@ -68,7 +68,7 @@ public sealed record TaskOwner(
             return null;
         if (keys.IsStale)
             throw new UnavailableException(
-                $"This silo cannot read the cluster's API keys, so it cannot verify the key of '{Name}'. Try again."
+                $"This silo cannot read the cluster's API keys, so it cannot verify the key '{Name}'. Try again."
             );
 
         var entry = keys.FindById(ApiKey);

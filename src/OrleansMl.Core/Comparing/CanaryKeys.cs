@@ -19,7 +19,7 @@ public sealed record CanaryKeys
     public IReadOnlyList<double> Steps { get; init; } = [0.01, 0.1, 0.5, 1];
 
     /// <summary>How long a step lasts.</summary>
-    [Key("Minimum duration of each step.", Unset = "10m")]
+    [Key("Minimum duration of each step of the canary rollout.", Unset = "10m")]
     [Form(typeof(DurationRule))]
     public TimeSpan Hold { get; init; } = TimeSpan.FromMinutes(10);
 
@@ -31,7 +31,7 @@ public sealed record CanaryKeys
     /// <summary>How long a step waits for them.</summary>
     [Key(
         "How long each step waits for the minimum number of requests. After that, the step is evaluated on the requests received so far, even if there are none.",
-        Unset = "1d. If the model receives no requests at all, the version is promoted untested after an idle timeout. This timeout is 144 times the value of 'hold', capped at 1d. It is never shorter than 'hold' itself"
+        Unset = "1d. If the model receives no requests at all, the version is promoted untested after an idle timeout. The idle timeout is 144 times 'hold', up to 1d. If 'hold' is longer than 1d, the timeout equals 'hold'"
     )]
     [Form(typeof(DurationRule))]
     public TimeSpan? MaxWait { get; init; }

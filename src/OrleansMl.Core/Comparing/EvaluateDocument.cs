@@ -23,7 +23,7 @@ public record EvaluateDocument : IUsesResources
 
     /// <summary>The rows.</summary>
     [Key(
-        "The dataset on which both models are evaluated. A promotion can also have conditions on metrics from a model report. If you omit this key, those conditions are checked on the rows that the newest report used.",
+        "The dataset on which both models are evaluated. Promotion conditions that refer to a model report also use this dataset. If you omit this key, those conditions use the same rows as the newest report.",
         Unset = "the model's training dataset"
     )]
     [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]

@@ -30,7 +30,7 @@ public sealed record PromoteDocument : EvaluateDocument
 
     /// <summary>Whether the alias may only move to a newer, compatible version.</summary>
     [Key(
-        "Move the alias only to a newer version that is compatible with existing callers. With this setting, no report is computed for a candidate that is more than three versions behind the latest. Conditions that need a report then fail."
+        "Move the alias only to a newer version that is compatible with existing callers. This setting also skips the model report if the candidate is more than three versions behind the latest. Any promotion condition that needs the skipped report fails."
     )]
     public bool ForwardOnly { get; init; }
 
@@ -45,7 +45,7 @@ public sealed record PromoteDocument : EvaluateDocument
     /// <summary>Whether it takes over step by step.</summary>
     [Key(
         "Shift traffic to the version gradually, and roll back to the previous version if the new one performs worse.",
-        Unset = "the alias moves at once"
+        Unset = "the new version gets the alias immediately"
     )]
     public CanaryKeys? Canary { get; init; }
 

@@ -34,7 +34,7 @@ public sealed class UnknownLabels
         var rest = _total - named.Sum(label => label.Value);
         if (rest > 0)
             parts.Add($"others ({Rows(rest)})");
-        return $"Some true labels for '{target}' match no class of {model}: {string.Join(", ", parts)}. These rows count as misclassified. Metrics that need known classes, such as ROC AUC, precision and recall, are omitted, and any log loss is inflated. Check the spelling of the labels.";
+        return $"Some true labels for '{target}' match no class of {model}: {string.Join(", ", parts)}. These rows count as misclassified. They also inflate any log loss. Metrics that need known classes, such as ROC AUC, precision and recall, are omitted. Check the spelling of the labels.";
     }
 
     private static string Rows(long count) => count == 1 ? "1 row" : $"{count:N0} rows";

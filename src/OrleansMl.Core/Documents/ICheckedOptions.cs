@@ -1,8 +1,8 @@
 namespace OrleansMl.Core.Documents;
 
-/// <summary>Options with constraints that a range cannot express, such as those between keys.</summary>
+/// <summary>Options that need more than range checks, for example because one setting depends on another.</summary>
 public interface ICheckedOptions
 {
-    /// <summary>Returns errors other than range violations, each with the option's name, the expected value and the actual value.</summary>
+    /// <summary>Returns the errors in these options. Ranges are checked separately. Each error gives the option's name, the expected value and the actual value.</summary>
     IEnumerable<string> Problems();
 }

@@ -84,7 +84,7 @@ public static class EventChecks
         Name(spec.Output, "topic");
         if (spec.Output == topic)
             throw new InvalidInputException(
-                $"output: must differ from the consumed topic '{topic}'; otherwise each prediction would be consumed as a new event."
+                $"output: must differ from the input topic '{topic}'; otherwise each prediction would be consumed as a new event."
             );
         Ranges(spec);
         NotNull(spec.Version, "version", "a string");

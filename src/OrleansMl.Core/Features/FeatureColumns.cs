@@ -81,7 +81,7 @@ public static class FeatureColumns
 
         var time = view.Time is null ? "'time' to the event time column and " : "";
         throw new InvalidInputException(
-            $"{table} has no column '{Published}'. The view needs this column for the publication time of each event from topic '{view.Topic}'. Add a timestamp column '{Published}' to your file (for existing rows, copy the event time), and import the file again. Alternatively, set {time}'available_at' to a column that records when each row arrived. Do not use the event time for 'available_at' if events can arrive late: they would leak into earlier training rows."
+            $"{table} has no column '{Published}'. The view needs this column for the publication time of each event from topic '{view.Topic}'. Add a timestamp column '{Published}' to your file (for existing rows, copy the event time), and import the file again. Alternatively, set {time}'available_at' to a column that records when each row arrived. Do not use the event time for 'available_at' if events can arrive late. Training rows would then include events that had not arrived yet."
         );
     }
 

@@ -49,7 +49,7 @@ public sealed record FeatureViewDocument : IUsesResources
 
     /// <summary>The events.</summary>
     [Key(
-        "The source topic. Its events are JSON objects with the dataset's columns. If the dataset does not exist, it is created from the events.",
+        "The source topic. Each event is a JSON object with the same columns as the view's dataset. If that dataset does not exist, it is created from the events.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
@@ -81,7 +81,7 @@ public sealed record FeatureViewDocument : IUsesResources
     /// <summary>The event time.</summary>
     [Key(
         "The event time column: the time from which a row's values apply.",
-        Unset = "a dataset is treated as a static lookup table; for a topic, each event's publication time is used"
+        Unset = "none. A view of a dataset is then a static lookup table. A view of a topic uses the time at which each event was published"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
@@ -99,14 +99,14 @@ public sealed record FeatureViewDocument : IUsesResources
     /// <summary>The columns that identify an event.</summary>
     [Key(
         "The columns that identify an event within one entity, such as an order ID. If a later row has the same values in these columns, it replaces the earlier row as a correction.",
-        Unset = "inferred if 'available_at' is set. The view then identifies an event by its time plus all otherwise unused text and integer columns"
+        Unset = "inferred if 'available_at' is set. An event is then identified by its time and by its text and integer columns. Columns that a feature or the 'where' condition reads are left out, because a correction may change them"
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> EventId { get; init; } = [];
 
     /// <summary>Whether rows can correct earlier rows.</summary>
-    [Key("Whether a row can correct an earlier row. If false, every row is a separate event.")]
+    [Key("Whether a later row for the same event replaces the earlier row, as a correction. If false, every row is a separate event.")]
     public bool Corrections { get; init; } = true;
 
     /// <summary>The time to live.</summary>
@@ -227,7 +227,7 @@ public sealed record FeatureViewDocument : IUsesResources
             reading.ReportKey(
                 "",
                 "dataset",
-                "the topic's events are appended to the latest dataset version. Specify the dataset without a version."
+                "a view with a topic cannot use a fixed dataset version, because the topic's events are appended to the latest one. Specify the dataset without a version."
             );
         if (!computed)
             CheckTable(view, reading);
@@ -243,7 +243,7 @@ public sealed record FeatureViewDocument : IUsesResources
             if (computed && isThere)
                 reading.ReportKey(
                     key,
-                    "this key does not apply when the view's source is a model or another view, because such features are computed on demand. Remove the key."
+                    "this key does not apply to features that are computed on demand from a model or another view. Remove the key."
                 );
         }
         var twice = view
@@ -260,13 +260,13 @@ public sealed record FeatureViewDocument : IUsesResources
         if (view is { Corrections: false, EventId.Count: > 0 })
             reading.ReportKey(
                 "event_id",
-                "this setting is used only to recognize rows that correct earlier rows, but the view has 'corrections: false'. Remove one of the two settings."
+                "this setting only applies to corrections of earlier rows, but the view has 'corrections: false'. Remove one of the two settings."
             );
         if (!view.IsStatic)
             return;
 
         const string NeedsTime =
-            "this setting needs an event time, but the view has no 'time' column and is therefore a static lookup table; add 'time: COLUMN', or remove the setting.";
+            "this setting needs an event time, but the view has no 'time' column and is therefore a static lookup table. Add 'time: COLUMN', or remove the setting.";
         foreach (var (key, _) in TimeKeys(view).Where(key => key.IsGiven))
             reading.ReportKey(key, NeedsTime);
         foreach (var (i, feature) in view.Features.Index())

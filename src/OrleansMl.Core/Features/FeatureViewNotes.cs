@@ -35,7 +35,7 @@ public static class FeatureViewNotes
                 Reason = "available_at_event_time",
                 Count = plan.IsAvailableAtEventTime ? file.Events : 0,
                 Text =
-                    $"Possible leakage: 'available_at' is the event time column '{plan.Time?.Name}'. A late event is therefore treated as if it had arrived on time. Training rows can then include data that was not yet available at prediction time. If events can arrive late, set 'available_at' to a column that records when each row arrived.",
+                    $"Possible leakage: 'available_at' is set to the event time column '{plan.Time?.Name}'. A late event is therefore treated as if it had arrived on time. Training rows can then include data that was not yet available at prediction time. If events can arrive late, set 'available_at' to a column that records when each row arrived.",
             },
             Rows(
                 MissingKey,
@@ -103,7 +103,7 @@ public static class FeatureViewNotes
                 Reason = UnreadableValue,
                 Count = values.Count,
                 Text =
-                    $"{Count(values.Count, "event value")} of '{column.Name}' treated as missing: expected type {type}, got {values.Example}.",
+                    $"Column '{column.Name}' was treated as missing in {Count(values.Count, "event")}: expected type {type}, got {values.Example}.",
             };
         }
     }

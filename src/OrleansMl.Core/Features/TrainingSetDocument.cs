@@ -31,7 +31,7 @@ public sealed record TrainingSetDocument : IUsesResources
     public required IReadOnlyList<FeatureSelection> Features { get; init; }
 
     /// <summary>What is made.</summary>
-    [Key("The dataset that receives the joined rows as its next version.")]
+    [Key("The output dataset. The joined rows are saved as its next version.")]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public required string Output { get; init; }
 

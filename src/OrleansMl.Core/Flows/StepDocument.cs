@@ -13,7 +13,7 @@ public sealed record StepDocument
 
     /// <summary>Its document.</summary>
     [Key(
-        "The step's arguments, which depend on the step's type. To use a result of an earlier step, write ${step.value}.",
+        "The step's arguments. Each type of step takes different ones. To use a result of an earlier step, write ${step.value}.",
         Unset = "none"
     )]
     [Form(typeof(StepInputRule), "a mapping of the step's arguments")]

@@ -3,8 +3,7 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Core.History;
 
 /// <summary>
-/// Whether and how often the cluster records metrics of its models, silos and projects in the database, so that you can view them over
-/// time.
+/// Settings of the metrics history. The cluster periodically saves the metrics of its models, silos and projects in the database, so that you can view them over time.
 /// </summary>
 public sealed class HistoryOptions
 {
@@ -22,14 +21,14 @@ public sealed class HistoryOptions
 
     /// <summary>
     /// Maximum number of models whose metrics are recorded. The same limit applies separately to silos and to projects. For example, a value of 1,000 allows 1,000 models,
-    /// 1,000 silos and 1,000 projects. At the limit, the history of a model that has been idle for a day is deleted to make room for a new model.
+    /// 1,000 silos and 1,000 projects. When the limit is reached, a new model replaces one that has been idle for a day. The idle model's history is deleted.
     /// If none has been idle that long, the new model's metrics are not recorded. The same rule applies to silos and projects. Default 1,000.
     /// </summary>
     [Range(1, 100_000)]
     public int MaxSubjects { get; set; } = 1_000;
 
     /// <summary>
-    /// Limits how many of a model version's inputs and outputs get a history of drift and missing values. For example, a value of
+    /// Drift and missing values are recorded for each input and output of a model version, up to this limit. For example, a value of
     /// 200 records the first 200 inputs and the first 200 outputs. Default 200.
     /// </summary>
     [Range(1, 10_000)]

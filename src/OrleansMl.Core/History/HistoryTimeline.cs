@@ -95,7 +95,7 @@ public sealed class HistoryTimeline
             Steps = _resolution.Steps,
             Series = [.. series.Where(each => each.Latest is not null)],
             Note = overall.Mean(HistoryField.OmittedInputs) is { } omitted
-                ? $"{omitted:N0} inputs and outputs are not recorded. Raise {HistoryOptions.Section}:{nameof(HistoryOptions.MaxInputs)} to include them."
+                ? $"{omitted:N0} inputs and outputs are not recorded in this model's history. Raise {HistoryOptions.Section}:{nameof(HistoryOptions.MaxInputs)} to include them."
                 : null,
         };
     }

@@ -6,12 +6,12 @@ namespace OrleansMl.Core.Labeling;
 public sealed record LabelAnalysisDocument : LabelTaskDocument
 {
     /// <summary>The number of example rows.</summary>
-    [Key("The number of example rows per function.")]
+    [Key("The number of example rows to show for each labeling function.")]
     [Range(0, 100)]
     public int Examples { get; init; } = 2;
 
     /// <summary>The function to show examples for.</summary>
-    [Key("The only function to show example rows for.", Unset = "all functions")]
+    [Key("Show example rows only for this labeling function.", Unset = "all functions")]
     [Text("a function's name", 200)]
     public string? Function { get; init; }
 }

@@ -41,7 +41,7 @@ public sealed record LabelingDocument
 
     /// <summary>The row key.</summary>
     [Key(
-        "The columns that identify a row. They let a manual label follow its row into later versions of the dataset.",
+        "The columns that identify a row. They are used to carry manual labels over to later versions of the dataset.",
         Unset = "all columns except those that hold labels or votes"
     )]
     [Count(1, 100)]
@@ -51,7 +51,7 @@ public sealed record LabelingDocument
     /// <summary>The default text column.</summary>
     [Key(
         "The text column in which labeling functions look for keywords and regular expressions.",
-        Unset = "the only text column"
+        Unset = "the dataset's text column, if it has only one"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Text { get; init; }
@@ -73,7 +73,7 @@ public sealed record LabelingDocument
 
     /// <summary>The treatment of rows without a label.</summary>
     [Key(
-        "What to do with rows that no function voted on and no person labeled. With 'drop', they are left out. With 'keep', they get an empty label. With 'prior', they get the class probabilities that the label model predicts when all functions abstain. The value 'auto' chooses 'prior' if there are enough manual labels, and 'drop' otherwise. Enough means at least 30 labeled rows outside the test split, covering two or more classes."
+        "What to do with rows that have neither a vote nor a manual label. With 'drop', they are left out. With 'keep', they get an empty label. With 'prior', they get the class probabilities that the label model predicts when all functions abstain. The value 'auto' chooses 'prior' if there are enough manual labels, and 'drop' otherwise. To choose 'prior', it needs at least 30 labeled rows outside the test split, covering two or more classes."
     )]
     public UnlabeledRows Unlabeled { get; init; }
 
@@ -86,7 +86,7 @@ public sealed record LabelingDocument
     public string? Label { get; init; }
 
     /// <summary>The labeled dataset.</summary>
-    [Key("The dataset that receives the labeled rows as its next version.", Unset = "NAME-labeled")]
+    [Key("The output dataset. The labeled rows are saved as its next version.", Unset = "NAME-labeled")]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public string? Output { get; init; }
 

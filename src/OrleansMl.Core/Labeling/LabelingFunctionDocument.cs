@@ -22,7 +22,7 @@ public sealed record LabelingFunctionDocument
     /// <summary>The name.</summary>
     [Key(
         "The function's name. A name is required unless you set the key 'columns' or 'use'.",
-        Unset = "the name of the column or shared function"
+        Unset = "the name of the vote column or of the reused function"
     )]
     [Text("1 to 100 letters, digits, '_', '.' and '-'", 100, NamePattern)]
     public string? Name { get; init; }
@@ -30,7 +30,7 @@ public sealed record LabelingFunctionDocument
     /// <summary>The class.</summary>
     [Key(
         "The class to vote for when the rule matches.",
-        Unset = "the class that the expression, lookup or model returns"
+        Unset = "the class returned by the function's expression, lookup or model"
     )]
     [Form(typeof(ScalarTextRule), "a class name")]
     public string? Vote { get; init; }
@@ -59,7 +59,7 @@ public sealed record LabelingFunctionDocument
     /// <summary>The text column; for a function made from <see cref="Columns"/>, its column of votes.</summary>
     [Key(
         "The text column in which to look for the keywords or the regular expression.",
-        Unset = "the labeling's text column"
+        Unset = "the text column of the labeling definition"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Column { get; init; }
@@ -81,25 +81,25 @@ public sealed record LabelingFunctionDocument
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>A lookup.</summary>
-    [Key("A lookup; the function votes if the row is found in another dataset.", Unset = "none")]
+    [Key("Looks up each row in another dataset. The function votes if it finds a match.", Unset = "none")]
     public LookupDocument? Lookup { get; init; }
 
     /// <summary>A model.</summary>
-    [Key("A model whose predictions are the votes.", Unset = "none")]
+    [Key("A model to use as the labeling function. It votes for the class that it predicts.", Unset = "none")]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Model { get; init; }
 
     /// <summary>The least probability.</summary>
     [Key(
-        "The minimum predicted probability that a 'model' function needs to vote. Below it, the function abstains.",
-        Unset = "the model's own decision is used"
+        "The model votes only if its predicted probability is at least this value. Otherwise, it abstains.",
+        Unset = "no minimum; the model's predicted class decides the vote"
     )]
     [Range(0, 1)]
     public double? Threshold { get; init; }
 
     /// <summary>The model's class.</summary>
     [Key(
-        "The prediction that makes a 'model' function vote. When the model predicts this class, the function casts the vote set in 'vote'.",
+        "Maps one of the model's classes to one of yours. When the model predicts this class, the function votes for the class in 'vote'.",
         Unset = "the same as 'vote'"
     )]
     [Form(typeof(ScalarTextRule), "a class name")]
@@ -107,7 +107,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>Columns of votes.</summary>
     [Key(
-        "Columns of votes that were computed elsewhere; * matches any characters. Each column becomes a function.",
+        "Dataset columns that already contain votes. Each column is treated as one labeling function. In a name, * matches any characters.",
         Unset = "none"
     )]
     [Count(1, LabelingDocument.MaxFunctions)]
@@ -116,7 +116,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>The value that abstains.</summary>
     [Key(
-        "The value that marks an abstention in the vote columns listed under 'columns'. An empty cell always counts as an abstention.",
+        "The cell value that means an abstention (no vote). Use it with the key 'columns'. An empty cell always counts as an abstention.",
         Unset = "-1"
     )]
     [Form(typeof(ScalarTextRule), "a value")]
@@ -124,7 +124,7 @@ public sealed record LabelingFunctionDocument
 
     /// <summary>Shared functions.</summary>
     [Key(
-        "Reuses functions from another labeling definition. Write LABELING to include all of its functions, or LABELING:FUNCTION or LABELING:FUNCTION@VERSION to include one. Each function's version is pinned when you save your definition.",
+        "Reuses functions from another labeling definition. To include all of its functions, give the definition's name (LABELING). To include one, write LABELING:FUNCTION or LABELING:FUNCTION@VERSION. Each function's version is pinned when you save your definition.",
         Unset = "none"
     )]
     [Text(

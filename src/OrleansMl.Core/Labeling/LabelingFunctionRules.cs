@@ -67,7 +67,7 @@ internal static class LabelingFunctionRules
         )
             yield return (
                 "name",
-                $"'{use}' includes all functions of that labeling, but 'name' can rename only one function. Remove 'name', or select one function with {use}:FUNCTION."
+                $"'{use}' includes all functions of another labeling definition, but 'name' can rename only one function. Remove 'name', or select one function with {use}:FUNCTION."
             );
 
         if (function.Vote is { } vote && !classes.Contains(vote))

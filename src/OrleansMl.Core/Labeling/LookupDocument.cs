@@ -14,7 +14,7 @@ public sealed record LookupDocument
 
     /// <summary>The row's columns.</summary>
     [Key(
-        "The columns to use as the lookup key, taken from the row that is being labeled. Matching is exact and case-sensitive."
+        "The columns whose values are looked up to label a row. Matching is exact and case-sensitive."
     )]
     [Count(1, 10)]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -22,7 +22,7 @@ public sealed record LookupDocument
 
     /// <summary>The table's columns.</summary>
     [Key(
-        "The columns of the lookup dataset that are compared with the 'keys' columns.",
+        "The columns to search in the lookup dataset, one for each column in 'keys'.",
         Unset = "the same names as in 'keys'"
     )]
     [Count(1, 10)]
@@ -32,7 +32,7 @@ public sealed record LookupDocument
     /// <summary>The table's column with classes.</summary>
     [Key(
         "The lookup dataset's column that holds the class to vote for.",
-        Unset = "the function's vote"
+        Unset = "the class in the function's 'vote' key"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Value { get; init; }

@@ -21,8 +21,8 @@ public sealed class LimitOptions : ICheckedOptions
     public double RenewSeconds { get; set; } = 1;
 
     /// <summary>
-    /// Seconds after which a silo's share of a limit expires unless the silo renews it. A silo also releases its share if it has not used it for this long. If a silo cannot renew its share before it expires, the silo rejects the affected caller's requests with
-    /// HTTP 503. The share of a failed silo becomes available to other silos when it expires. The value must be from 1 to 300, and at least
+    /// Each silo leases a share of a caller's limit. This setting is the length of that lease, in seconds. A silo gives back a share that goes unused for this long.
+    /// If a silo cannot renew its lease in time, it rejects that caller's requests with HTTP 503. If a silo fails, other silos can take over its share once the lease expires. The value must be from 1 to 300, and at least
     /// three times <c>Limits:RenewSeconds</c>.
     /// </summary>
     /// <value>The default is 10, which is longer than a failover takes.</value>
@@ -96,8 +96,7 @@ public sealed class LimitOptions : ICheckedOptions
     public double AnonymousRequestsPerSecond { get; set; } = 20;
 
     /// <summary>
-    /// Whether requests from loopback addresses are rate-limited too. This option affects <c>Limits:AnonymousRequestsPerSecond</c>
-    /// and, in federated learning, the limits per device and per network. Enable this option if a proxy runs on the same machine, because all proxied requests then arrive from a loopback
+    /// Whether requests from loopback addresses are rate-limited too. This option affects <c>Limits:AnonymousRequestsPerSecond</c>. It also affects the per-device and per-network limits in federated learning. Enable this option if a proxy runs on the same machine, because all proxied requests then arrive from a loopback
     /// address.
     /// </summary>
     /// <value>The default is false.</value>
@@ -133,7 +132,7 @@ public sealed class LimitOptions : ICheckedOptions
             yield return $"Default…: {problem}";
     }
 
-    /// <summary>Returns the limits for JWT callers and keys without their own; null: none.</summary>
+    /// <summary>Returns the default limits, or null if none are set. They apply to JWT callers and to API keys that have no limits of their own.</summary>
     public Contracts.Serving.Limits.LimitPolicy? DefaultPolicy()
     {
         var policy = new Contracts.Serving.Limits.LimitPolicy

@@ -42,7 +42,7 @@ public static class PrivacyLedger
         var left = GetRemaining(privacy, privacy.Policy);
         if ((decimal)epsilon > left.Epsilon || (decimal)delta > left.Delta)
             throw new ConflictException(
-                $"The privacy budget of dataset '{dataset}' has epsilon {left.Epsilon:0.##########} and delta {left.Delta:0.##########} left, but the run needs epsilon {epsilon} and delta {delta:0.##########}. Lower the values under 'privacy' in the training configuration, or ask the dataset's owner to raise the budget."
+                $"The privacy budget of dataset '{dataset}' has epsilon {left.Epsilon:0.##########} and delta {left.Delta:0.##########} left, but the run needs epsilon {epsilon} and delta {delta:0.##########}. Lower epsilon or delta under 'privacy' in the training configuration, or ask the dataset's owner to raise the budget."
             );
     }
 

@@ -86,7 +86,7 @@ public sealed class DebuggingSection : IReportSection
                 Name = "layers",
                 Title = "Layers",
                 Description =
-                    "Gradient norms and update ratios are medians over sampled steps. An update ratio of about 0.001 to 0.01 is healthy.",
+                    "Gradient norms and update ratios are medians over sampled steps. The update ratio is the size of a weight update relative to the weights. A ratio of about 0.001 to 0.01 is healthy.",
                 Columns =
                 [
                     "layer",

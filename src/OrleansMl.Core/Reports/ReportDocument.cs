@@ -21,7 +21,7 @@ public sealed record ReportDocument : IUsesResources
 
     /// <summary>Whether to compute the full report.</summary>
     [Key(
-        "Whether to compute the full report, which uses more rows and adds the analyses that need a compute slot."
+        "Whether to compute the full report. It uses more rows and adds slower analyses, such as gradient-based attacks. These analyses need a compute slot."
     )]
     public bool Full { get; init; }
 
@@ -40,7 +40,7 @@ public sealed record ReportDocument : IUsesResources
 
     /// <summary>The ground truth.</summary>
     [Key(
-        "The column with the ground truth. For a model with several targets, it selects the one to report on.",
+        "The column with the ground truth. If the model has several targets, the report covers the one that you name here.",
         Unset = "the model's first target"
     )]
     [Text("a column name", 256)]
@@ -57,13 +57,13 @@ public sealed record ReportDocument : IUsesResources
 
     /// <summary>The attack strength.</summary>
     [Key(
-        "The largest change that an attack may make to each value (the L∞ bound). Pixels are measured on a scale of 0 to 1. Numbers and vectors are measured in standard deviations of their column."
+        "The largest change that an attack may make to each value (the L∞ bound). For images, the change is in pixel values scaled from 0 to 1. For numeric and vector columns, it is in standard deviations."
     )]
     [Range(0, 10, Above = true)]
     public double AttackEpsilon { get; init; } = 0.1;
 
     /// <summary>The steps of PGD.</summary>
-    [Key("The number of gradient steps of PGD.")]
+    [Key("The number of gradient steps in the PGD (projected gradient descent) attack.")]
     [Range(2, 1_000)]
     public int AttackSteps { get; init; } = 20;
 
@@ -89,21 +89,21 @@ public sealed record ReportDocument : IUsesResources
     public string? ExplainedClass { get; init; }
 
     /// <summary>The steps of integrated gradients.</summary>
-    [Key("The number of steps of integrated gradients.")]
+    [Key("The number of integration steps for integrated gradients.")]
     [Range(1, 2_000)]
     public int IgSteps { get; init; } = 50;
 
     /// <summary>The inspected layer.</summary>
     [Key(
         "The network layer to inspect, such as combiner.1. The report shows the rows that activate this layer most strongly.",
-        Unset = "for images, the last activation"
+        Unset = "for images, the last activation layer"
     )]
     [Text("a layer name", 512)]
     public string? Layer { get; init; }
 
     /// <summary>The inspected units.</summary>
     [Key(
-        "The units or channels of the inspected layer to show, counted from 0.",
+        "Which units or channels to show for the inspected layer, numbered from 0.",
         Unset = "the five that vary most"
     )]
     [Range(0, int.MaxValue)]
@@ -119,7 +119,7 @@ public sealed record ReportDocument : IUsesResources
     public int? ShadowModels { get; init; }
 
     /// <summary>The seed.</summary>
-    [Key("The seed for sampling rows and for attacks.")]
+    [Key("The random seed for row sampling and for the report's simulated attacks.")]
     [Range(0, int.MaxValue)]
     public int Seed { get; init; } = 42;
 

@@ -18,7 +18,7 @@ public sealed record ScoringDocument
 
     /// <summary>The dataset.</summary>
     [Key(
-        "The dataset to score. If no version is given, the latest version at job submission is used."
+        "The dataset to score. If you give no version, the job uses the latest one at the time you submit it."
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public required DatasetReference Dataset { get; init; }
@@ -41,7 +41,7 @@ public sealed record ScoringDocument
 
     /// <summary>The dataset to make a version of.</summary>
     [Key(
-        "The dataset that receives the scored rows as its next version.",
+        "The output dataset. The scored rows are saved as its next version.",
         Unset = "the results are stored as downloadable shards"
     )]
     [Text("a dataset's name", 100, DocumentTexts.ResourcePattern)]

@@ -31,7 +31,7 @@ public sealed record ScreeningDocument : IUsesResources
     /// <summary>The lowest score that is flagged.</summary>
     [Key(
         "Flag a row as suspect when its score reaches this threshold.",
-        Unset = "the lowest score at which an estimated two thirds of the flagged rows are mislabeled"
+        Unset = "chosen automatically, to flag as many rows as possible with an estimated precision of two thirds"
     )]
     [Range(0, 1, Above = true)]
     public double? MinScore { get; init; }

@@ -39,7 +39,7 @@ public static class ScreeningNotes
             );
         if (ranking.Accuracy > 0.999 && model.Inputs.Count > 1)
             notes.Add(
-                "The inputs determine the labels almost perfectly. If a column is a copy of the label, no wrong label can be detected, so exclude that column."
+                "The inputs determine the labels almost perfectly. Check whether a column is a copy of the label. Such a column hides wrong labels, so exclude it."
             );
 
         var doubtful = ranking.Rows.Count(row =>

@@ -101,7 +101,7 @@ internal sealed record SearchDimension(string Path)
             reading.Report(
                 node,
                 key,
-                "expected a range such as { from: 0.01, to: 0.3, scale: log }; 'from' must not exceed 'to', 'scale' must be log or linear, and a log range must be above 0."
+                "expected a range such as { from: 0.01, to: 0.3, scale: log }. 'from' must not exceed 'to'. 'scale' must be log or linear. With a log scale, 'from' must be above 0."
             );
             return null;
         }

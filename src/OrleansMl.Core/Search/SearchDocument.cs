@@ -17,7 +17,7 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>What is trained, with what is tried.</summary>
     [Key(
         "The training configuration to tune. To tune a setting, give it a range such as { from: 4, to: 64, scale: log } or a list of options such as { choices: [...] }. Alternatively, omit this key and set 'dataset' and 'targets'.",
-        Unset = "boosted trees, extra trees, linear models, kernel models and networks, with their main hyperparameters"
+        Unset = "the search tunes the main hyperparameters of boosted trees, extra trees, linear models, kernel models and networks"
     )]
     [Form(typeof(SearchSpaceRule))]
     public SearchSpace? Training { get; init; }
@@ -46,14 +46,14 @@ public sealed record SearchDocument : IUsesResources
     /// <summary>The time column, without a configuration.</summary>
     [Key(
         "The time column. Each trial is validated on rows that are later than its training rows. Applies only when no training configuration is given.",
-        Unset = "the dataset's time column. If there is none, the search looks for a date column where nearby dates have similar target values"
+        Unset = "the dataset's time column. If there is none, the search looks for a suitable date column. A column is suitable if rows that are close in time have similar targets"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public string? Time { get; init; }
 
     /// <summary>The group column, without a configuration.</summary>
     [Key(
-        "The group column. Rows with the same value stay in one fold, and the column is not an input. Applies only when no training configuration is given.",
+        "A column that groups related rows, such as a customer ID. All rows of a group stay in the same fold. The column is not used as a feature. Applies only when no training configuration is given.",
         Unset = "the dataset's group column"
     )]
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
@@ -125,14 +125,14 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). By default, tables with fewer than 5,000 rows use a different rule. That rule prunes a trial as soon as it is clearly worse than an earlier trial on the same folds.",
+        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). By default, halving is off for tables with fewer than 5,000 rows. There, a trial is pruned as soon as it is clearly worse than an earlier trial on the same folds.",
         Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }
 
     /// <summary>Metrics that are to be good; several: none may get better without another getting worse.</summary>
     [Key(
-        "The metrics to optimize. If you list several metrics, they are weighted equally and the Pareto-optimal trials are marked.",
+        "The metrics to optimize. If you list several metrics, they are weighted equally. The results then also mark the Pareto-optimal trials.",
         Unset = "log_loss; rmse for regression; loss for several outputs"
     )]
     [Text("a metric", 100, "^[A-Za-z0-9_]+$")]
@@ -158,7 +158,7 @@ public sealed record SearchDocument : IUsesResources
     public int Ensemble { get; init; } = 5;
 
     /// <summary>Trials at a time.</summary>
-    [Key("Maximum number of concurrent trials.", Unset = "the number of slots and free cores")]
+    [Key("Maximum number of concurrent trials.", Unset = "the number of compute slots plus spare CPU cores")]
     [Range(1, 64)]
     public int? Parallel { get; init; }
 

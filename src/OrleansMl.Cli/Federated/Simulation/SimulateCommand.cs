@@ -24,7 +24,7 @@ internal static class SimulateCommand
         );
         var secret = command.Option<string?>(
             "--devices FILE",
-            "A file that stores a secret. The credentials of the simulated devices are derived from this secret. Pass the same file in a later run to simulate the same devices again. The file is created if it does not exist. By default, each run simulates new devices."
+            "A file with the secret that is used to generate the simulated devices' credentials. Pass the same file in a later run to simulate the same devices again. The file is created if it does not exist. By default, each run simulates new devices."
         );
         var enrolment = command.Option<string?>(
             "--enrolment TOKEN",

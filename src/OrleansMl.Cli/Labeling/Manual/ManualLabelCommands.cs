@@ -67,7 +67,7 @@ internal static class ManualLabelCommands
         );
         var remove = command.Option<bool>(
             "--remove",
-            "Remove your label from the row, or undo --skip. To remove a final label that was set with --decide, pass both --remove and --decide."
+            "Remove your label from the row, or undo an earlier --skip. To remove a final label that was set with --decide, pass both --remove and --decide."
         );
 
         return command.Runs(async session =>
@@ -110,7 +110,7 @@ internal static class ManualLabelCommands
         var count = command.Option("--count N", CountText, otherwise: 10);
         var part = command.Option(
             "--part N",
-            "The labeled rows are checked for wrong labels in parts of about 20,000 rows. This option selects the part to check, starting at 1.",
+            "Which part of the labeled rows to check for wrong labels, counting from 1. Each part has about 20,000 rows.",
             otherwise: 1
         );
         var output = command.Option<string?>("--output FILE", OutputText);

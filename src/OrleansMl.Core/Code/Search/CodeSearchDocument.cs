@@ -47,7 +47,7 @@ public sealed record CodeSearchDocument : IUsesResources
 
     /// <summary>The time after which the search ends.</summary>
     [Key(
-        "Time budget. Trials that are still running when it ends are stopped.",
+        "Time budget. When the time is up, running trials are stopped.",
         Unset = "no limit"
     )]
     [Form(typeof(DurationRule))]
@@ -59,7 +59,7 @@ public sealed record CodeSearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Stop a trial whose best value so far is worse than the median of the completed trials at the same step. The code must pass a step number each time it logs the metric."
+        "Stop unpromising trials early. A trial is stopped if its best score so far is worse than the median score that completed trials had at the same step. The code must pass a step number each time it logs the metric."
     )]
     public bool Pruning { get; init; } = true;
 

@@ -65,7 +65,7 @@ public static class PersonalDataChecks
             var (first, second) = (FormOf(versions[0], name), FormOf(other, name));
             if (first != second)
                 throw new ConflictException(
-                    $"Cannot combine the rows of {versions[0].Id} and {other.Id}, because they protect the personal data in column '{name}' differently. The first version stores {first} values, and the second stores {second} values. Import the rows again."
+                    $"Cannot combine the rows of {versions[0].Id} and {other.Id}, because they protect the personal data in column '{name}' differently. The first version stores {first} values, and the second stores {second} values. Import the rows again with the same protection."
                 );
         }
     }

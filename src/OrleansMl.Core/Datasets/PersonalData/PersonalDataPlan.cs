@@ -49,7 +49,7 @@ public sealed record PersonalDataPlan
             && (all is PersonalDataAction.Redact || !Enum.IsDefined(all))
         )
             throw new InvalidInputException(
-                $"personal-data: expected drop, pseudonymize or keep, got '{Verb(all)}'. The action 'pseudonymize' also redacts free-text columns."
+                $"personal-data: expected drop, pseudonymize or keep, got '{Verb(all)}'. To redact free-text columns, choose 'pseudonymize'."
             );
 
         var actions = new SortedDictionary<string, PersonalDataAction>(StringComparer.Ordinal);

@@ -53,18 +53,18 @@ public sealed class SplitReport(SplitPolicy policy, IReadOnlyList<DatasetColumn>
             );
         if (_missing > 0)
             notes.Add(
-                $"rows assigned to the training split because they{(policy is { Time: not null, Group: not null } ? " or other rows of their group" : "")} have no '{policy.Time ?? policy.Group}': {_missing:N0}"
+                $"rows assigned to the training split because they{(policy is { Time: not null, Group: not null } ? " (or other rows of their group)" : "")} have no '{policy.Time ?? policy.Group}': {_missing:N0}"
             );
         var rule = policy.Group is null ? "its timestamp" : "the earliest timestamp of its group";
         if (_older > 0)
             notes.Add(
-                $"warning: number of appended rows that are older than the latest existing row ({Format(_lastExisting)}): {_older:N0}. Each of these rows was assigned to the split that covers {rule}."
+                $"warning: some appended rows ({_older:N0}) are older than the latest existing row ({Format(_lastExisting)}). Each of these rows was assigned to the split that covers {rule}."
             );
 
         var firstHeldOut = Math.Min(_first[DatasetSplits.Validation], _first[DatasetSplits.Test]);
         if (policy.Group is not null && _last[DatasetSplits.Train] > firstHeldOut)
             notes.Add(
-                $"warning: the splits overlap in time. Rows with the same '{policy.Group}' form a group, and the whole group goes to the same split as its earliest row. Scores therefore measure performance on new groups, not on future rows. To evaluate forecasts for existing groups, import with the time column and without the group column."
+                $"warning: the splits overlap in time. Rows with the same '{policy.Group}' form a group, and each group's earliest row decides the split for the whole group. Scores therefore measure performance on new groups, not on future rows. To evaluate forecasts for existing groups, import with the time column and without the group column."
             );
 
         foreach (

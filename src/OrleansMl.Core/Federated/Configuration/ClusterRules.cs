@@ -32,7 +32,7 @@ internal static class ClusterRules
         if (spec.Strategy.Type is Scaffold.Type or FedNova.Type or QFedAvg.Type or FedBuff.Type)
             yield return new(
                 "strategy.type",
-                $"model.clusters cannot be combined with {spec.Strategy.Type}. Each of the {model.Clusters} models averages the updates from its devices, weighted by their number of examples. The strategy {spec.Strategy.Type} combines updates differently. Choose a mean-based strategy such as fedavg, or remove model.clusters."
+                $"model.clusters cannot be combined with {spec.Strategy.Type}. Each of the {model.Clusters} models needs the mean of its devices' updates, weighted by example count. The strategy {spec.Strategy.Type} combines updates differently. Choose a mean-based strategy such as fedavg, or remove model.clusters."
             );
         if (spec.Aggregation.Rule != RobustRules.Mean)
             yield return new(
@@ -42,17 +42,17 @@ internal static class ClusterRules
         if (spec.Update.Encoding is UpdateEncoding.TopK)
             yield return new(
                 "update.encoding",
-                "top_k cannot be combined with model.clusters. Values omitted from one update carry over to the next update, which may be for a different model. Choose int8, int4 or random_mask."
+                "top_k cannot be combined with model.clusters. With top_k, a device adds the values that it did not send to its next update. That update may be for a different model. Choose int8, int4 or random_mask."
             );
         if (screening.MinCosine > -1)
             yield return new(
                 "screening.min_cosine",
-                "cannot be combined with model.clusters. This check compares a device's update with how all the models changed in the previous round. That comparison does not work, because a device updates only one model. Remove one of the two settings."
+                "cannot be combined with model.clusters. 'min_cosine' assumes that all devices update the same model, but each cluster of devices has its own model. Remove one of the two settings."
             );
         if (screening.MaxLossRatio > 0)
             yield return new(
                 "screening.max_loss_ratio",
-                "cannot be combined with model.clusters. This check measures the loss on data from all clusters, but a device trains the model of only one cluster. Remove one of the two settings."
+                "cannot be combined with model.clusters. 'max_loss_ratio' tests every update on the same data, but each cluster of devices trains its own model on different data. Remove one of the two settings."
             );
     }
 }

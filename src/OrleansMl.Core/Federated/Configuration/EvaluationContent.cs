@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Federated.Configuration;
 internal sealed record EvaluationContent
 {
     [Key(
-        "The central dataset on which the weights are scored. If no version is given, the latest version at job submission is used.",
+        "The dataset on which the server evaluates the global model. If you give no dataset version, the job uses the latest one at the time you submit it.",
         Unset = "none"
     )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
@@ -24,7 +24,7 @@ internal sealed record EvaluationContent
     public int Every { get; init; } = 1;
 
     [Key(
-        "Number of rounds between on-device evaluations, which run before local training; 0 disables them."
+        "How often devices evaluate the model on their own data, in rounds. A device evaluates before it trains. 0 disables on-device evaluation."
     )]
     [Range(0, 1_000_000)]
     public int DevicesEvery { get; init; }

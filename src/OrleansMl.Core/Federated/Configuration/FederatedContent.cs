@@ -34,7 +34,7 @@ internal sealed record FederatedContent
     [Key("How devices encode their updates.")]
     public UpdateEncodingSpec Update { get; init; } = new();
 
-    [Key("Which updates are rejected or scaled down.")]
+    [Key("Checks that reject or scale down suspicious updates from devices.")]
     public ScreeningSpec Screening { get; init; } = new();
 
     [Key("Differential privacy.")]

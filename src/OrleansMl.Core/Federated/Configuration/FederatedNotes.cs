@@ -67,7 +67,7 @@ public static class FederatedNotes
                 / spec.Work.LearningRate;
             var step = Math.ScaleB(1 / weight, -RoundScale.Bits(spec));
             if (step > MaxRoundingStep)
-                yield return $"Training may stall when the loss is low: at a loss of {LowLoss}, qfedavg rounds a device's weight changes to multiples of {step:G2}. Lower strategy.q, or set strategy.max_loss to the highest loss that you expect.";
+                yield return $"Training may stall when the loss is low, because small changes are lost to rounding. At a loss of {LowLoss}, qfedavg rounds a device's weight changes to multiples of {step:G2}. Lower strategy.q, or set strategy.max_loss to the highest loss that you expect.";
         }
     }
 
@@ -90,6 +90,6 @@ public static class FederatedNotes
             spec.Privacy is { Type: PrivacyKind.Central }
             && spec.Cohort is { Selection: CohortSelection.Poisson, SitOutRounds: > 0 } cohort
         )
-            yield return $"Devices sit out after they take part in a round, and cannot be sampled during that time. As a result, the average cohort has {cohort.Rate / (1 + (cohort.Rate * cohort.SitOutRounds)):0.#%} of all devices instead of {cohort.Rate:0.#%}. Keep cohort.quorum well below that size.";
+            yield return $"A device that takes part in a round must sit out before it can be sampled again. As a result, the average cohort has {cohort.Rate / (1 + (cohort.Rate * cohort.SitOutRounds)):0.#%} of all devices instead of {cohort.Rate:0.#%}. Keep cohort.quorum well below that size.";
     }
 }

@@ -43,7 +43,7 @@ public static class FederatedRules
         if (poisson && !(cohort.Rate is > 0 and <= 1))
             yield return new(
                 "cohort.rate",
-                "'selection: poisson' requires the probability with which each device is sampled, for example 0.001."
+                "'selection: poisson' requires a sampling probability per device, for example 0.001."
             );
         if (!poisson && cohort.Rate != 0)
             yield return new(
@@ -84,7 +84,7 @@ public static class FederatedRules
         if (spec.Strategy.Type == QFedAvg.Type)
             yield return new(
                 "strategy.max_loss",
-                "qfedavg weights each update by its loss to the power q, and these weights can become too large to sum precisely. Lower strategy.max_loss or strategy.q."
+                "qfedavg gives each update the weight loss^q. With these settings, the weights can become too large to sum precisely. Lower strategy.max_loss or strategy.q."
             );
         else
             yield return new("work.max_examples", problem);
@@ -98,12 +98,12 @@ public static class FederatedRules
         if (spec.Cohort.Selection is not CohortSelection.Arrival)
             yield return new(
                 "cohort.selection",
-                $"{type} is asynchronous and does not sample devices per round: expected arrival, got {spec.Cohort.Selection}."
+                $"{type} is asynchronous and does not sample devices per round: expected 'arrival', got {spec.Cohort.Selection}."
             );
         if (spec.Secure is not null)
             yield return new(
                 "secure.enabled",
-                $"{type} cannot be combined with secure aggregation, because it mixes updates from different rounds and their masks would not cancel out; choose another strategy or disable secure aggregation."
+                $"{type} cannot be combined with secure aggregation. This strategy mixes updates from different rounds, so their masks would not cancel out. Choose another strategy or disable secure aggregation."
             );
     }
 
@@ -117,11 +117,11 @@ public static class FederatedRules
         if (spec.Evaluation is { DevicesEvery: 0 } && !scored)
             yield return new(
                 "evaluation.dataset",
-                "the job has nothing to evaluate on: expected a central dataset. To evaluate on the devices instead, set evaluation.devices_every above 0."
+                "the job has nothing to evaluate on: expected a dataset stored in the cluster. To evaluate on the devices instead, set evaluation.devices_every above 0."
             );
         if (scored)
             yield break;
-        const string Lack = "requires scores on a central dataset; set evaluation.dataset.";
+        const string Lack = "requires the server to evaluate the model on a central dataset; set evaluation.dataset.";
         if (spec.Stop.When.Count > 0)
             yield return new("stop.when", Lack);
         if (spec.Promotion is { When.Count: > 0 })
@@ -152,7 +152,7 @@ public static class FederatedRules
             else if (section == "stop" && rules[i].Contains("champion.", StringComparison.Ordinal))
                 yield return new(
                     $"{section}.when[{i}]",
-                    $"'{rules[i]}': stop conditions cannot refer to the champion; compare the job's own metrics with numbers."
+                    $"'{rules[i]}': stop conditions cannot refer to the champion. Compare the job's own metrics with fixed numbers instead."
                 );
         }
     }

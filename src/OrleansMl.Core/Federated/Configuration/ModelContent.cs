@@ -10,7 +10,7 @@ internal sealed record ModelContent
 {
     [Key(
         "The model version that provides the initial weights. If you give an alias, it is resolved to a version when the job is submitted.",
-        Unset = "trained from the configuration in 'config'"
+        Unset = "the job first trains an initial model from 'config'"
     )]
     [Text(
         "a model version: name, name@version or name@alias",
@@ -28,13 +28,13 @@ internal sealed record ModelContent
 
     [Key(
         "The model name under which the job registers new versions.",
-        Unset = "the initial version's model"
+        Unset = "the name of the model that the job starts from"
     )]
     [Text(DocumentTexts.Resource, 100, DocumentTexts.ResourcePattern)]
     public string? RegisterAs { get; init; }
 
     [Key(
-        "Number of rounds between registrations of a new model version. A version is always registered after the last round. If set to 0, only that final version is registered."
+        "How often to register a new model version, in rounds. A version is always registered after the last round. If set to 0, only that final version is registered."
     )]
     [Range(0, 1_000_000)]
     public int RegisterEvery { get; init; }

@@ -60,7 +60,7 @@ internal static class TrustRules
         if (spec.Strategy.Type is QFedAvg.Type or FedNova.Type or Scaffold.Type)
             yield return new(
                 "strategy.type",
-                $"{Blind}, but {spec.Strategy.Type} needs values that each device reports with its update; choose fedavg or another mean-based strategy."
+                $"{Blind}, but {spec.Strategy.Type} needs to read values from each individual device. Choose fedavg or another mean-based strategy."
             );
         if (spec.Durability is UpdateDurability.Memory)
             yield return new(
@@ -77,7 +77,7 @@ internal static class TrustRules
         if (spec.Cohort.Deadline < least)
             yield return new(
                 "secure.step_seconds",
-                $"the secure aggregation steps of a round must fit before its deadline: expected cohort.deadline_seconds of at least {least.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
+                $"the round's deadline is too short for all steps of secure aggregation: expected cohort.deadline_seconds of at least {least.TotalSeconds:0} for steps of {secure.StepTime.TotalSeconds:0} s, got {spec.Cohort.Deadline.TotalSeconds:0}."
             );
         if (spec.Cohort.Quorum < SecureGroup.Least)
             yield return new(
@@ -156,7 +156,7 @@ internal static class TrustRules
         if (privacy.DeviceEpsilon > 0 && spec.Cohort.Selection is CohortSelection.Arrival)
             yield return new(
                 "privacy.device_epsilon",
-                "per-device privacy budgets are checked when a cohort is sampled: expected cohort.selection to be 'sample' or 'poisson', got 'arrival'."
+                "per-device privacy budgets work only if the server samples the devices for each round: expected cohort.selection to be 'sample' or 'poisson', got 'arrival'."
             );
     }
 }

@@ -15,8 +15,8 @@ public sealed class DeviceOptions : ICheckedOptions
     public DeviceEnrolment Registration { get; set; }
 
     /// <summary>
-    /// Origins of web pages that may act as devices (CORS), such as <c>https://app.example.org</c>, without a path. <c>*</c> allows any
-    /// origin. Browsers prevent pages from unlisted origins from using the device API. Native apps do not need to be listed.
+    /// The CORS origins whose web pages may act as devices. Write each origin without a path, as in <c>https://app.example.org</c>. <c>*</c> allows any
+    /// origin. Browsers block device API calls from origins that are not listed. Native apps do not need to be listed.
     /// </summary>
     /// <value>The default is none.</value>
     public IList<string> Origins { get; set; } = [];
@@ -45,8 +45,7 @@ public sealed class DeviceOptions : ICheckedOptions
 
     /// <summary>
     /// Maximum check-ins (requests for work) per second that one device may send to each silo. Short bursts are allowed: at 1 per second,
-    /// a device may send 10 check-ins at once. Check-ins that receive work do not count towards the limit, so that devices are not throttled when rounds
-    /// are short. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
+    /// a device may send 10 check-ins at once. Check-ins that receive work do not count towards the limit, so devices can keep up with short rounds. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1.</value>
     public double CheckInsPerSecond { get; set; } = 1;
@@ -65,8 +64,7 @@ public sealed class DeviceOptions : ICheckedOptions
     public double MaxCheckInsPerSecond { get; set; }
 
     /// <summary>
-    /// Maximum size in bytes of a model update that a device uploads. If the silo knows the size of the model's weights, an update
-    /// is also limited to slightly more than twice that size.
+    /// Maximum size in bytes of a model update that a device uploads. If the silo knows the model's size, it also rejects updates of more than about twice that size.
     /// </summary>
     /// <value>The default is 1 GiB.</value>
     [Range(1, double.PositiveInfinity)]
@@ -78,8 +76,7 @@ public sealed class DeviceOptions : ICheckedOptions
     public int MaxPartialUpdates { get; set; } = 1000;
 
     /// <summary>
-    /// Maximum length of a gateway's in-memory list of quarantined and blocked devices. Each entry uses 8 bytes. If the list overflows, the
-    /// devices that were blocked earliest are left out, and can access the API until their tokens expire. The value must be from 100 to
+    /// Maximum length of a gateway's in-memory list of quarantined and blocked devices. Each entry uses 8 bytes. If the list overflows, its oldest entries are dropped. Those devices can then access the API until their tokens expire. The value must be from 100 to
     /// 10,000,000.
     /// </summary>
     /// <value>The default is 100,000.</value>

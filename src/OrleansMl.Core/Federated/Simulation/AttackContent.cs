@@ -33,7 +33,7 @@ internal sealed record AttackContent : IConvertibleSection
     public double BackdoorFactor { get; init; } = 5;
 
     [Key(
-        "Index of the attacker's target class. The attack aims to make the model predict this class for examples that contain the backdoor trigger.",
+        "Index of the attacker's target class. The attacker wants the model to predict this class whenever an example contains the backdoor trigger.",
         For = "backdoor"
     )]
     [Range(0, 1_000_000)]

@@ -7,14 +7,14 @@ namespace OrleansMl.Core.Federated.Simulation;
 public sealed record SimulationSpec
 {
     /// <summary>The file with the job's configuration, beside the simulation's; null: the job runs already, see <see cref="Running"/>.</summary>
-    [Key("The configuration of the job to submit.", Unset = "the job named in 'running'")]
+    [Key("The configuration of the job to submit.", Unset = "the simulation uses the existing job named in the key 'running'")]
     [Text(SimulationData.File, SimulationData.FileLength)]
     public string? Job { get; init; }
 
     /// <summary>The name of a running job to take part in.</summary>
     [Key(
         "The name of a job that is already running.",
-        Unset = "the configuration in 'job' is submitted"
+        Unset = "the simulation submits a new job from the configuration in 'job'"
     )]
     [Text("a job's name", 100)]
     public string? Running { get; init; }
@@ -33,7 +33,7 @@ public sealed record SimulationSpec
     public int Devices { get; init; } = 100;
 
     /// <summary>What all of them say they are.</summary>
-    [Key("Labels that every device reports.", Unset = "none")]
+    [Key("Metadata labels that every simulated device reports to the server.", Unset = "none")]
     [Count(1, 32, Keys = "labels")]
     [Text("a label's value", 200)]
     public IReadOnlyDictionary<string, string> Labels { get; init; } =

@@ -2,13 +2,13 @@ namespace OrleansMl.Core.Labeling.Manual;
 
 /// <summary>How a file of labels is imported.</summary>
 /// <param name="File">The file's name, for messages.</param>
-/// <param name="Caller">The person who imports it, and whose labels they are unless the file names others.</param>
+/// <param name="Caller">The person who imports the file. The labels are attributed to this person unless the file names an annotator.</param>
 public sealed record LabelImportOptions(string File, string Caller)
 {
-    /// <summary>The column that holds the labels; null to look for the usual names.</summary>
+    /// <summary>The column that holds the labels. If null, the import looks for a column with a common name, such as <c>label</c>.</summary>
     public string? Column { get; init; }
 
-    /// <summary>Whether lines for unknown rows are counted and left out, instead of failing the import.</summary>
+    /// <summary>Whether to skip and count labels whose row is not in the dataset. If false, such a label fails the import.</summary>
     public bool SkipsUnknownRows { get; init; }
 
     /// <summary>Whether the caller may change labels under other people's names.</summary>

@@ -81,7 +81,7 @@ public sealed class LabelValidator(
 
         var more = labeling.Classes.Count > MaxListedClasses ? ", …" : "";
         throw new InvalidInputException(
-            $"expected one of the classes {string.Join(", ", labeling.Classes.Take(MaxListedClasses))}{more}, got '{RowText.Shorten(label, MaxQuoted)}'. Correct the label, or add the class to labeling '{labeling.Name}'."
+            $"expected one of the classes {string.Join(", ", labeling.Classes.Take(MaxListedClasses))}{more}, got '{RowText.Shorten(label, MaxQuoted)}'. Correct the label, or add the class to the labeling definition '{labeling.Name}'."
         );
     }
 }

@@ -35,7 +35,7 @@ internal sealed class RepeatedKey(DatasetColumn[] key, int[] places)
         var names = RowText.Shorten(string.Join(", ", key.Select(c => c.Name)), MaxQuoted);
         var written = RowText.Shorten(string.Join(", ", cells), MaxQuoted);
         throw new InvalidInputException(
-            $"{LabelColumns.Row} is {LabelColumns.RowPrefix}{id}, but the key ({names}) is '{written}', which belongs to {LabelColumns.RowPrefix}{named}. This can happen if you sort only some columns of the file. Restore the original order, or delete the identifier that no longer lines up with the labels ({LabelColumns.Row} or the key)."
+            $"{LabelColumns.Row} is {LabelColumns.RowPrefix}{id}, but the key ({names}) is '{written}', which belongs to {LabelColumns.RowPrefix}{named}. This can happen if you sort only some columns of the file. Restore the original order. Alternatively, delete either {LabelColumns.Row} or the key columns, whichever no longer matches the labels."
         );
     }
 

@@ -40,7 +40,7 @@ public static class LabelModelSelection
         var hasSeveralClasses = labeled.Exists(row => row.Label != labeled[0].Label);
         if (options.Kind is LabelModelKind.WeightedVote && !hasSeveralClasses)
             throw new InvalidInputException(
-                "The weighted-vote label model needs labeled rows of at least two classes outside the test split. Label more rows, or choose another label model."
+                "The weighted-vote label model needs labeled rows of at least two classes. Rows in the test split do not count. Label more rows, or choose another label model."
             );
 
         List<string> warnings = [];

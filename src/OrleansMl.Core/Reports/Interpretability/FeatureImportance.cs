@@ -52,7 +52,7 @@ internal sealed class FeatureImportance(
                 "constant_prediction",
                 "No input changes the model's prediction.",
                 "all SHAP values are 0",
-                "Check that the inputs vary and that training ran long enough."
+                "Check that the inputs are not constant and that training ran long enough."
             );
             return;
         }
@@ -118,7 +118,7 @@ internal sealed class FeatureImportance(
                 Name = "feature_importance",
                 Title = "Feature importance",
                 Description =
-                    $"The mean absolute SHAP value shows how much a feature moves the prediction. Permutation importance is the increase in the mean {LossName} on {rows:N0} rows when the feature is shuffled.{shown}",
+                    $"The mean absolute SHAP value shows how much a feature moves the prediction. Permutation importance shows how much the mean {LossName} rises when the feature is shuffled. It was measured on {rows:N0} rows.{shown}",
                 Columns =
                 [
                     "feature",
@@ -171,7 +171,7 @@ internal sealed class FeatureImportance(
             isLeak ? FindingSeverity.Warning : FindingSeverity.Info,
             isLeak ? "possible_leak" : "dominant_feature",
             isLeak
-                ? $"The model predicts '{context.Label}' almost perfectly from '{name}' alone, which may leak the target."
+                ? $"The model predicts '{context.Label}' almost perfectly from '{name}' alone. This feature may leak the target."
                 : $"The model relies almost entirely on '{name}'.",
             $"{fraction:0%} of all importance; shuffling it changes the mean {LossName} from {loss:G3} to {loss + increase:G3}",
             $"Check that '{name}' is known at prediction time and is not derived from '{context.Label}'. If '{name}' leaks the target, exclude it and train again."

@@ -137,11 +137,11 @@ public sealed class GradientSection : IReportSection
             _ => "the logit of the explained class",
         };
         section.AddNote(
-            $"Integrated gradients were computed for {result.Rows.Count} rows, and explain {score}. The integration takes {request.Steps} Gauss-Legendre steps from a baseline input to the actual input. For images, the baseline is a black image. For other inputs, it is the mean of the background rows. A row's attributions should add up to its score minus the baseline's score; the largest mismatch is {errors.Max():G2}."
+            $"Integrated gradients were computed for {result.Rows.Count} rows, and explain {score}. The integration takes {request.Steps} Gauss-Legendre steps from a baseline input to the actual input. For images, the baseline is a black image. For other inputs, it is the mean of the background rows. A row's attributions should add up to the change in model output from the baseline to that row. The largest mismatch is {errors.Max():G2}."
         );
         if (relative > AcceptableError)
             section.AddNote(
-                $"The attributions miss their expected sum by {relative:0%} (the completeness error). Raise ig_steps for more accurate integrated gradients."
+                $"The attributions should add up to the change in model output, but they are off by {relative:0%} (the completeness error). Raise ig_steps for more accurate integrated gradients."
             );
     }
 
@@ -220,7 +220,7 @@ public sealed class GradientSection : IReportSection
                 Name = "saliency",
                 Title = "Saliency and integrated gradients",
                 Description =
-                    "A saliency map shows the pixels whose change would move the score most. Integrated gradients show the pixels that raised the score (red) or lowered it (blue).",
+                    "A saliency map shows which pixels the model's score is most sensitive to. Integrated gradients show the pixels that raised the score (red) or lowered it (blue).",
                 PerRow = 6,
                 Images = [.. shown.SelectMany(Draw)],
             }

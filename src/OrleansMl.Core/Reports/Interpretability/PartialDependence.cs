@@ -50,7 +50,7 @@ internal static class PartialDependence
                 .Max(each => means.Max(mean => mean[each].Margin));
             var error =
                 margin > 0
-                    ? $" The sampling error is up to ±{ReportFormat.Short(margin)} (95%)."
+                    ? $" The sampling error is up to ±{ReportFormat.Short(margin)} at 95% confidence."
                     : "";
             section.Add(
                 Draw(context, sample, feature, grid) with

@@ -25,7 +25,7 @@ internal sealed class TopActivations(
         var title =
             $"Rows that most activate {layer.Name} ({layer.Kind}, {activations[0].Length} units)";
         var description =
-            $"The rows with the highest activations among {rows.Count:N0} sampled rows. The first ranking uses the mean activation of the whole layer. Each selected unit then gets its own ranking. In a convolutional layer, a unit is a channel.";
+            $"The rows with the highest activations among {rows.Count:N0} sampled rows. Rows are first ranked by the mean activation of the whole layer. Each selected unit then gets its own ranking. In a convolutional layer, a unit is a channel.";
         var table = new ReportTable
         {
             Name = "top_activations",

@@ -45,7 +45,7 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
         if (splits.Group is { } group)
         {
             section.AddNote(
-                $"The dataset is split by '{group}', so the attack tests whether a row's group was in the training data. The confidence intervals treat rows as independent, and may be too narrow."
+                $"The dataset is split by '{group}', so the attack tests whether a row's group was in the training data. The confidence intervals ignore correlation within a group, so they may be too narrow."
             );
             return rows with
             {
@@ -65,14 +65,14 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     {
         if (context.Version.Lineage.Parent is { } parent)
             section.AddNote(
-                $"The model was fine-tuned from {parent}. The attack counts every row of the training split as a member, even if only an earlier version was trained on that row."
+                $"The model was fine-tuned from {parent}. The attack treats the whole training split as seen in training. This includes rows that only an earlier model version was trained on."
             );
         if (
             ReportTarget.ConfigOf(context.Version)?.Trainer.MaxSteps is not null
             && context.Run?.Progress is { Epoch: <= 1 }
         )
             section.AddNote(
-                "Training ended within its first epoch (max_steps). The model therefore never saw some of the training rows. The attack still counts those rows as members, so it may look weaker than it is."
+                "Training ended within its first epoch (max_steps). The model therefore never saw some of the training rows. The membership inference test still counts those rows as training data, so it may underestimate the risk."
             );
     }
 
@@ -95,7 +95,7 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
             [.. NonMembers.Where(row => !shared.Contains(others[row]))]
         );
         section.AddNote(
-            $"{Members.Length - kept.Members.Length:N0} training rows and {NonMembers.Length - kept.NonMembers.Length:N0} held-out rows were left out of the attack, because the same inputs occur in both splits. Only the sampled rows were checked for duplicates, so undetected duplicates may make the attack look weaker than it is."
+            $"{Members.Length - kept.Members.Length:N0} training rows and {NonMembers.Length - kept.NonMembers.Length:N0} held-out rows were left out of the attack, because the same inputs occur in both splits. Only a sample of the rows was checked for duplicates. Any undetected duplicates may make the attack look weaker than it is."
         );
         return kept with
         {

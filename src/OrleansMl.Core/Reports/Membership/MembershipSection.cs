@@ -69,7 +69,7 @@ public sealed class MembershipSection : IReportSection
         );
         attack.AddMetrics(section);
         section.AddNote(
-            $"The loss-threshold attack guesses that rows with a low {context.Predictions.LossName} were trained on. It compares {rows.Members.Length:N0} training rows with {rows.NonMembers.Length:N0} held-out rows. An AUC of 0.5 is no better than random guessing."
+            $"The loss-threshold attack guesses that a row was in the training data if its {context.Predictions.LossName} is low. It compares {rows.Members.Length:N0} training rows with {rows.NonMembers.Length:N0} held-out rows. An AUC of 0.5 is no better than random guessing."
         );
         section.AddData(
             new ReportTable
@@ -127,7 +127,7 @@ public sealed class MembershipSection : IReportSection
                 "privacy_promise_contradicted",
                 "The attack recognizes training rows more often than the differential-privacy guarantee allows.",
                 figure,
-                "Check that the held-out rows are a random sample of the same data, and that no record occurs twice. Do not rely on the guarantee until you have found the cause."
+                "Check that the training and held-out rows are random samples of the same data, and that no record occurs twice. Do not rely on the privacy guarantee until you have found the cause."
             );
     }
 
@@ -174,7 +174,7 @@ public sealed class MembershipSection : IReportSection
                 Name = "rows_at_risk",
                 Title = "Training rows most at risk",
                 Description =
-                    $"The training rows that the {attack.Title} identifies most confidently. A row's false-positive rate is the fraction of held-out rows that the attack scores at least as high as this row.{caveat}",
+                    $"The training rows that the {attack.Title} identifies most confidently. Each row has a false-positive rate. A rate of 1% means that, to flag this row, the attack would also wrongly flag 1% of the held-out rows.{caveat}",
                 Columns = ["row_number", context.Label, "loss", "false-positive rate"],
                 Rows =
                 [
@@ -224,7 +224,7 @@ public sealed class MembershipSection : IReportSection
             section.AddFinding(
                 FindingSeverity.Info,
                 "membership_or_drift",
-                "The attack can distinguish training rows from later rows, either because the model memorized them or because the data drifted.",
+                "The attack can distinguish training rows from later rows. Either the model memorized its training data, or the data drifted.",
                 figure,
                 "To distinguish memorization from drift, train again with a random split of the same rows."
             );

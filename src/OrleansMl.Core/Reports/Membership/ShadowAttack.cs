@@ -69,7 +69,7 @@ internal static class ShadowAttack
         var attack = new AttackSummary("shadow", Title, scores[..count], scores[count..]);
         attack.AddMetrics(section);
         section.AddNote(
-            $"The {Title} trained {models} models from scratch with the version's configuration, on up to {size:N0} rows each. It compares {count:N0} training rows with the same number of held-out rows."
+            $"The {Title} trained {models} models from scratch with this model's configuration, on up to {size:N0} rows each. The attack compares {count:N0} training rows with the same number of held-out rows."
         );
         section.AddData(Export(request.Rows, scores));
         return attack;

@@ -151,7 +151,7 @@ internal static class Calibration
             Name = "calibration_curve",
             Title = "Calibration curve",
             Description =
-                $"The rows are binned by their probability of {subject}, with about the same number of rows in each bin. A point below the diagonal means that the predicted probabilities are too high.",
+                $"The rows are binned by the predicted probability of {subject}, with about the same number of rows in each bin. A point below the diagonal means that the predicted probabilities are too high.",
             Kind = ChartKind.Line,
             XLabel = "Mean predicted probability",
             YLabel = "Observed frequency",

@@ -73,7 +73,7 @@ internal static class ClassScores
             $"recall 0 on {missed.Sum(confusion.Actual):N0} of {confusion.Total:N0} rows",
             labels.Count == 2
                 ? $"{(missed[0] == scored.Context.PositiveClass ? "Lower" : "Raise")} the decision threshold, for example by setting 'threshold: f1' on the output feature."
-                : "Train with more rows of the classes that are never predicted, or with class weights."
+                : "Add training rows for the classes that are never predicted, or train with class weights."
         );
     }
 }

@@ -59,7 +59,7 @@ internal static class RankingCurves
         {
             (not null, _) => "",
             (_, > MaxCurves) =>
-                $" The {MaxCurves} classes with the lowest ROC AUC are shown, each against the rest.",
+                $" The {MaxCurves} classes with the lowest ROC AUC are shown, as one-vs-rest curves.",
             _ => " Each class is compared with the rest.",
         };
         section.Add(

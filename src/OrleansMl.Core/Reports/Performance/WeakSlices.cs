@@ -64,7 +64,7 @@ internal static class WeakSlices
                 Name = "weak_slices",
                 Title = "Weak slices",
                 Description =
-                    $"The search tested {method}. Once a slice is listed, its rows are left out when testing the slices below it.",
+                    $"The search tested {method}. Each slice in the table was tested without the rows of the slices above it.",
                 Columns =
                 [
                     "slice",
@@ -87,7 +87,7 @@ internal static class WeakSlices
             Compare(scored, first.Rows),
             severe is null
                 ? "If these rows matter, add an input that helps to predict their target."
-                : "Check the labels of these rows, then add similar training rows or an input that explains them."
+                : "Check the labels of these rows. Then add similar training rows, or add a feature that helps to predict their target."
         );
     }
 

@@ -80,7 +80,7 @@ internal sealed class AttackAnalysis
             );
         if (_features.Any(feature => feature.Role is FeatureRole.Number))
             _section.AddNote(
-                $"At ε = {_epsilon}, each number changes by at most {_epsilon} standard deviations of its column, and stays within the column's range. Integers remain integers."
+                $"At ε = {_epsilon}, each numeric feature changes by at most {_epsilon} standard deviations. Values stay within their column's range. Integers remain integers."
             );
 
         var unchanged = _features
@@ -116,7 +116,7 @@ internal sealed class AttackAnalysis
         var clean = all.First(affordable);
         if (clean.Count < all.Count)
             _section.AddNote(
-                $"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} attacked rows, to limit the number of predictions. Before any attack, the {_score.Name} on these rows is {_score.Format(_score.Of(clean.Errors))}."
+                $"The query attacks use the first {clean.Count:N0} of the {all.Count:N0} rows, because they need many predictions per row. Before any attack, the {_score.Name} on these rows is {_score.Format(_score.Of(clean.Errors))}."
             );
         if (CanMove)
             Try("the query attack", () => Query(clean));
@@ -287,7 +287,7 @@ internal sealed class AttackAnalysis
             "adversarially_fragile",
             _score.IsAccuracy
                 ? "Small deliberate changes of the inputs turn most correct predictions into wrong ones."
-                : "Small deliberate changes of the inputs add an error of more than half the target's standard deviation.",
+                : "Small deliberate changes of the inputs increase the prediction error by more than half the target's standard deviation.",
             $"{_score.Name} {_score.Format(_score.Of(worst.Errors[_main]))} at ε = {_epsilon} ({worst.Title}), against {_score.Format(_score.Of(worst.Clean.Errors))} on clean rows",
             $"If an attacker could benefit from fooling the model, train a network with trainer.adversarial: {{ epsilon: {_epsilon} }}."
         );
@@ -315,7 +315,7 @@ internal sealed class AttackAnalysis
         _section.AddFinding(
             FindingSeverity.Warning,
             "masked_gradients",
-            "The query attack succeeds where PGD fails, so the model's gradients are masked and PGD overstates its robustness.",
+            "The query attack, which uses no gradients, succeeds where PGD fails. This means that the model's gradients are masked, so the PGD results overstate its robustness.",
             $"the query attack is stronger on {missed:N0} of {queried.Length:N0} rows; {_score.Name} {_score.Format(_score.Of(queried))}, against {_score.Format(_score.Of(followed))} under PGD",
             $"Add robustness.query_{_score.Suffix} to your promotion rules. Check the network for saturated activations or extremely confident outputs."
         );

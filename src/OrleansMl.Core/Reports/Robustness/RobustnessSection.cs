@@ -27,5 +27,5 @@ public sealed class RobustnessSection : IReportSection
 
     /// <summary>Returns the reason for skipping an analysis that exceeds the prediction budget.</summary>
     internal static string TooSlow(ReportContext context) =>
-        $"testing even {MinimumRows} rows would exceed the report's limit on predictions for this model. {(context.IsFull ? "Use a faster model" : "Run the full report")}";
+        $"testing even {MinimumRows} rows would need more predictions than the report allows for this model. {(context.IsFull ? "Use a faster model" : "Run the full report")}";
 }

@@ -87,7 +87,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
             true => $"Evaluated on {count} held-out {kind} of {dataset.Id}.",
             false => $"Evaluated on {count} {kind} of {dataset.Id}, which are not held out.",
             null =>
-                $"Evaluated on {count} {kind} of {dataset.Id}; whether the model was trained on any of them is unknown.",
+                $"Evaluated on {count} {kind} of {dataset.Id}. It is unknown whether the model was trained on any of them.",
         };
     }
 
@@ -104,7 +104,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
             return new(split, IsHeldOut: null, MembershipObstacle: null)
             {
                 Note =
-                    $"The training split of {dataset.Id} is assumed to hold the rows that the model was trained on.",
+                    $"This report assumes that the model was trained on the training split of {dataset.Id}.",
             };
 
         return dataset.Id == version.Lineage.Dataset || (hasOwnSplits && split == "train")
@@ -140,7 +140,7 @@ internal sealed record RowSelection(string Split, bool? IsHeldOut, string? Membe
         {
             Note =
                 split == "validation"
-                    ? "Validation rows guide early stopping and thresholds, so scores on them may be slightly optimistic."
+                    ? "Validation rows are used for early stopping and threshold tuning, so validation scores may be slightly optimistic."
                     : null,
         };
     }

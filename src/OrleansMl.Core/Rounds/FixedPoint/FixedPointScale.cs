@@ -29,7 +29,7 @@ public static class FixedPointScale
         var largest = maxCoefficient * maxValue;
         if (!double.IsNormal(largest))
             throw new ArgumentException(
-                $"Cannot compute a fixed-point scale: the product of the largest coefficient and the largest value is too large, too small or NaN ({maxCoefficient} * {maxValue}).",
+                $"Cannot compute a fixed-point scale: the largest aggregation weight times the largest update value is too large, too small or NaN ({maxCoefficient} * {maxValue}).",
                 nameof(maxCoefficient)
             );
         var bits = Math.Min(
@@ -38,7 +38,7 @@ public static class FixedPointScale
         );
         if (bits < LeastBits)
             throw new ArgumentException(
-                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. The largest coefficient is {maxCoefficient}, and the largest value is {maxValue}. Reduce the number of updates (currently {updates}) or the maximum number of examples per update.",
+                $"The updates cannot be summed precisely enough: the fixed-point resolution would be 2^{-bits}, but must be 2^-{LeastBits} or finer. Updates have aggregation weights of up to {maxCoefficient} and values of up to {maxValue}. Reduce the number of updates (currently {updates}) or the maximum number of examples per update.",
                 nameof(maxCoefficient)
             );
         // Finer than this nothing is gained, and 2^bits stays a usual number.

@@ -65,7 +65,7 @@ public sealed class UpdateScreen(ScreeningSpec spec)
         if (facts.Examples < 1)
             return $"The update was trained on {facts.Examples} examples; expected at least 1.";
         if (facts.Steps < 0)
-            return $"The update took {facts.Steps} steps; expected at least 0.";
+            return $"The update reports {facts.Steps} training steps; expected at least 0.";
         if (double.IsInfinity(facts.Loss))
             return "The update's loss is infinite.";
         foreach (var (name, value) in facts.Metrics)

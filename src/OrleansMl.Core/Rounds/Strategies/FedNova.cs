@@ -21,7 +21,7 @@ public sealed class FedNova(double learningRate, int mostExamples) : MeanStrateg
         return facts.Steps >= 1
             ? new(weight / facts.Steps, A: weight, B: weight * facts.Steps)
             : throw new InvalidDataException(
-                $"The update took {facts.Steps} steps; {Type} expects at least 1."
+                $"The update reports {facts.Steps} training steps; {Type} expects at least 1."
             );
     }
 

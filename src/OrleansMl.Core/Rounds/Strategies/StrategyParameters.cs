@@ -62,7 +62,7 @@ internal sealed record StrategyParameters
     public double Beta2 { get; init; } = 0.99;
 
     [Key(
-        "Constant added to the square root of the second moment.",
+        "A small constant for numerical stability, like Adam's epsilon. It is added to the square root of the second moment.",
         For = $"{FedAdagrad.Type} {Adaptive}"
     )]
     [Range(0, 1, Above = true)]
@@ -81,12 +81,12 @@ internal sealed record StrategyParameters
     [Range(0, 20)]
     public double Q { get; init; } = 0.2;
 
-    [Key("The maximum loss. Larger losses are clipped to this value.", For = QFedAvg.Type)]
+    [Key("The cap on the loss that a device reports. Larger losses are clipped to this value.", For = QFedAvg.Type)]
     [Range(0, 1_000, Above = true)]
     public double MaxLoss { get; init; } = 10;
 
     [Key(
-        "Maximum staleness of an update: how many versions a device's starting weights may lag behind the current global weights.",
+        "Maximum staleness of an update. Staleness is the number of times that the global model has changed since the device downloaded it.",
         For = FedBuff.Type
     )]
     [Range(0, 1_000_000)]

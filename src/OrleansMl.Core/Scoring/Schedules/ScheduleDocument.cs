@@ -15,7 +15,7 @@ public sealed record ScheduleDocument : Timetable
     public required ScoringDocument Batch { get; init; }
 
     /// <summary>What becomes of a firing while an earlier one's job runs.</summary>
-    [Key("What happens when a run is due while an earlier run's job is still active.")]
+    [Key("What to do if the previous job is still active when the next one is due.")]
     [Words("skip", "queue", "cancel")]
     public OverlapPolicy Overlap { get; init; }
 
