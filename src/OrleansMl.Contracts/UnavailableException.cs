@@ -19,7 +19,7 @@ public sealed class UnavailableException : Exception
     public UnavailableException(string message, Exception innerException)
         : base(message, innerException) { }
 
-    /// <summary>The estimated delay after which a retry may succeed. If the delay is null, the gateway reports its default delay to the caller.</summary>
+    /// <summary>The estimated delay after which a retry may succeed. If null, the gateway suggests a default delay to the caller.</summary>
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 

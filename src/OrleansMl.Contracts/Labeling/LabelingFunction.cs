@@ -11,7 +11,7 @@ public sealed record LabelingFunction
 
     /// <summary>
     /// The function's ID in the form <c>LABELING:FUNCTION@VERSION</c>, such as <c>spam:has_link@2</c>. The part before the colon is the
-    /// name of the labeling that defines the function.
+    /// name of the labeling definition that contains the function.
     /// </summary>
     [Id(1)]
     public required string Id { get; init; }

@@ -51,12 +51,12 @@ public sealed record LabelingResult
     /// <summary>The number of labeling functions.</summary>
     public int Functions { get; init; }
 
-    /// <summary>The labeling functions that had to be run on some or all rows. The votes of functions that are not listed came from the cache.</summary>
+    /// <summary>The labeling functions that had to be run on some or all rows. For all other functions, cached votes were used.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 
     /// <summary>
-    /// True if the task's inputs were unchanged, so the task returned an existing dataset version instead of writing a new one. The client
-    /// libraries set this property if the task's <c>ReusedFromId</c> is not null.
+    /// Whether the task reused an existing dataset version because its inputs had not changed. The client libraries set this property if
+    /// the task's <c>ReusedFromId</c> is not null.
     /// </summary>
     public bool IsReused { get; init; }
 

@@ -13,7 +13,7 @@ public sealed record LabelingSnapshot
     [Id(1)]
     public required int Version { get; init; }
 
-    /// <summary>The numbers of all stored versions of the labeling, oldest first.</summary>
+    /// <summary>The numbers of all stored versions of the labeling definition, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<int> Versions { get; init; } = [];
 

@@ -9,7 +9,7 @@ public sealed record LineageSnapshot
     /// <summary>The resource whose lineage is listed.</summary>
     public required string Thing { get; init; }
 
-    /// <summary>The lineage steps, ordered by distance from the resource, nearest first.</summary>
+    /// <summary>The steps in the lineage graph. Those closest to the requested resource come first.</summary>
     public required IReadOnlyList<Derivation> Steps { get; init; }
 
     /// <summary>Whether some lineage steps were omitted because they did not fit in one response.</summary>

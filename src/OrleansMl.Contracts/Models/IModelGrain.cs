@@ -65,9 +65,8 @@ public interface IModelGrain : IGrainWithStringKey
     Task<ModelSnapshot> MoveAliasAsync(AliasMove move, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Gives the alias <c>champion</c> to the version that is currently served by default. Once the model has a champion, newer versions no
-    /// longer take over the traffic automatically. An existing champion keeps the alias. The call does nothing if the model has no
-    /// versions.
+    /// Gives the alias <c>champion</c> to the version that is currently served by default. After this call, newer versions no longer take
+    /// over the traffic automatically. An existing champion keeps the alias. The call does nothing if the model has no versions.
     /// </summary>
     [Alias("KeepChampion")]
     Task KeepChampionAsync(string reason, string by, CancellationToken cancellationToken);

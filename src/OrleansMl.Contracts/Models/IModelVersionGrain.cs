@@ -11,15 +11,15 @@ namespace OrleansMl.Contracts.Models;
 [GrainResource(ResourceKind.Model)]
 public interface IModelVersionGrain : IGrainWithStringKey
 {
-    /// <summary>Writes the record; repeating the call has no effect.</summary>
+    /// <summary>Stores the model version's record. Repeating the call has no effect.</summary>
     [Alias("Create")]
     Task CreateAsync(ModelVersionSnapshot version, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the record; repeating the call has no effect.</summary>
+    /// <summary>Deletes the model version's record. Repeating the call has no effect.</summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the record, or null if it does not exist.</summary>
+    /// <summary>Returns the model version's record, or null if it does not exist.</summary>
     [ClientAccess(Permission.Read, ClientScope.Key)]
     [Alias("Get")]
     Task<ModelVersionSnapshot?> GetAsync(CancellationToken cancellationToken);

@@ -12,14 +12,13 @@ public sealed record ModelComparison
     public ModelVersionId? Against { get; init; }
 
     /// <summary>
-    /// A summary of how features from the feature store were joined to the rows for <see cref="Model"/>. Null if that model version uses no
-    /// feature view.
+    /// A summary of the feature store lookups for the model version <see cref="Model"/>. Null if that model version uses no feature view.
     /// </summary>
     public Datasets.FeatureJoinSummary? Features { get; init; }
 
     /// <summary>
-    /// A summary of how features from the feature store were joined to the rows for <see cref="Against"/>. Null if that model version uses
-    /// no feature view.
+    /// A summary of the feature store lookups for the model version <see cref="Against"/>. Null if that model version uses no feature
+    /// view.
     /// </summary>
     public Datasets.FeatureJoinSummary? AgainstFeatures { get; init; }
 
@@ -38,8 +37,8 @@ public sealed record ModelComparison
     public long Unanswered { get; init; }
 
     /// <summary>
-    /// A note that says whether the scores were computed against human labels or against labels from labeling functions. Null if the
-    /// dataset has no labels from labeling functions.
+    /// A note that says whether the ground truth for these scores came from people or from labeling functions. Null if no labeling
+    /// functions were used to label the dataset.
     /// </summary>
     public string? LabelNote { get; init; }
 

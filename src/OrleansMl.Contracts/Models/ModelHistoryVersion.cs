@@ -33,8 +33,8 @@ public sealed record ModelHistoryVersion
     public double? Forgetting { get; init; }
 
     /// <summary>
-    /// The scores on older and newer rows, grouped by when the rows were added to the dataset. Each group also has the score of the
-    /// parent model, from which this one was warm-started.
+    /// The scores on older and newer rows, grouped by when the rows were added to the dataset. For comparison, each group also has the
+    /// score of the earlier model version that training started from.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<Training.EvaluationPart> Parts { get; init; } = [];

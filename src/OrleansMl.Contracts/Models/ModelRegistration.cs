@@ -46,8 +46,8 @@ public sealed record ModelRegistration
     public string RegisteredBy { get; init; } = "";
 
     /// <summary>
-    /// The pipeline's definition, if the version is a pipeline. A pipeline has no ONNX file, so <see cref="Onnx"/> holds the artifact ID
-    /// of the definition instead. A model's versions are either all pipelines or all ordinary models.
+    /// The pipeline's definition, if the version is a pipeline. A pipeline has no ONNX file, so <see cref="Onnx"/> refers to the stored
+    /// definition instead. A model's versions are either all pipelines or all ordinary models.
     /// </summary>
     [Id(9)]
     public string? Pipeline { get; init; }
@@ -61,7 +61,7 @@ public sealed record ModelRegistration
 
     /// <summary>
     /// An artifact with sample inputs and the trained model's predictions for them. Before serving the version, a silo verifies that the
-    /// ONNX file reproduces the sample's predictions. Null for imported versions.
+    /// ONNX file reproduces these predictions. Null for imported versions.
     /// </summary>
     [Id(11)]
     public Artifacts.ArtifactId? Golden { get; init; }
@@ -72,7 +72,7 @@ public sealed record ModelRegistration
 
     /// <summary>
     /// Why requests to this imported model cannot be batched. Empty if batching is possible. Null if batching was not checked at
-    /// registration. Each silo then runs the check when it loads the model.
+    /// registration. In that case, each silo runs the check when it loads the model.
     /// </summary>
     [Id(13)]
     public string? Unbatched { get; init; }

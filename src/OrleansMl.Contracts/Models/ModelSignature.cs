@@ -38,8 +38,8 @@ public sealed record ModelSignature
     public string? ProbabilitiesOutput { get; init; }
 
     /// <summary>
-    /// The original class values that the output <see cref="LabelOutput"/> returns, ordered by class index. Set only if the classes were
-    /// renamed when the model was imported.
+    /// The model's own value for each class, as returned in <see cref="LabelOutput"/>. The values are ordered by class index. Set only if
+    /// the classes were renamed when the model was imported.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<string>? ClassValues { get; init; }

@@ -34,8 +34,8 @@ public sealed record ModelSnapshot
     public bool IsPipeline { get; init; }
 
     /// <summary>
-    /// The newest version whose inputs and outputs are compatible with existing callers; null if the latest version is compatible. In a
-    /// traffic policy, <c>latest</c> resolves to the newest compatible version.
+    /// The newest version whose inputs and outputs are compatible with existing callers. Set only if a later version breaks that
+    /// compatibility. In a traffic policy, <c>latest</c> resolves to the newest compatible version.
     /// </summary>
     [Id(6)]
     public int? Shared { get; init; }

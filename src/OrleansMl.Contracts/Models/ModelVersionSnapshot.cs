@@ -42,15 +42,15 @@ public sealed record ModelVersionSnapshot
     public string RegisteredBy { get; init; } = "";
 
     /// <summary>
-    /// The pipeline's definition in YAML or JSON; null for an ordinary model. A pipeline has no ONNX file, so <see cref="Onnx"/> holds
-    /// the artifact ID of the definition instead.
+    /// The pipeline's definition in YAML or JSON; null for an ordinary model. A pipeline has no ONNX file, so <see cref="Onnx"/> refers
+    /// to the stored definition instead.
     /// </summary>
     [Id(9)]
     public string? Pipeline { get; init; }
 
     /// <summary>
     /// An artifact with sample inputs and the trained model's predictions for them. Before serving the version, a silo verifies that the
-    /// ONNX file reproduces the sample's predictions. Null for imported versions.
+    /// ONNX file reproduces these predictions. Null for imported versions.
     /// </summary>
     [Id(10)]
     public Artifacts.ArtifactId? Golden { get; init; }
@@ -64,7 +64,7 @@ public sealed record ModelVersionSnapshot
 
     /// <summary>
     /// Why requests to this imported model cannot be batched. Empty if batching is possible. Null if batching was not checked at
-    /// registration. Each silo then runs the check when it loads the model.
+    /// registration. In that case, each silo runs the check when it loads the model.
     /// </summary>
     [Id(12)]
     public string? Unbatched { get; init; }

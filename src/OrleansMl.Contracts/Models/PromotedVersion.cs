@@ -19,8 +19,8 @@ public sealed record PromotedVersion
     public ModelComparison? Comparison { get; init; }
 
     /// <summary>
-    /// Whether the version was rejected because of its scores in the comparison. Repeating the comparison would give the same scores, so
-    /// an identical promotion task can reuse this decision.
+    /// Whether promotion was denied because of the version's scores. The scores would be the same on a retry, so an identical promotion
+    /// task can reuse this decision.
     /// </summary>
     public bool IsLasting { get; init; }
 }

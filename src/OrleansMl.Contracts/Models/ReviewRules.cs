@@ -10,8 +10,8 @@ public sealed record ReviewRules
     public bool IsRequired { get; init; }
 
     /// <summary>
-    /// The name of the only caller who may approve versions. If the name is empty, any caller with permission to change the served version
-    /// may approve.
+    /// The name of the only caller who may approve versions. If the name is empty, approval is open to anyone who may change which
+    /// version is served.
     /// </summary>
     [Id(1)]
     public string Owner { get; init; } = "";

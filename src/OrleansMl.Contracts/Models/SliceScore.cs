@@ -59,14 +59,14 @@ public sealed record SliceScore
     public double? PValue { get; init; }
 
     /// <summary>
-    /// Whether the model is significantly better than the reference model, which means that the confidence interval of <see cref="Gain"/>
-    /// lies above zero.
+    /// Whether the model is significantly better than the reference model. True if the confidence interval of <see cref="Gain"/> lies
+    /// above zero.
     /// </summary>
     public bool IsBetter => Gain > Noise;
 
     /// <summary>
-    /// Whether the model is significantly worse than the reference model, which means that the confidence interval of <see cref="Gain"/>
-    /// lies below zero.
+    /// Whether the model is significantly worse than the reference model. True if the confidence interval of <see cref="Gain"/> lies
+    /// below zero.
     /// </summary>
     public bool IsWorse => -Gain > Noise;
 }

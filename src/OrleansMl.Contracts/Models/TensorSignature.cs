@@ -19,8 +19,8 @@ public sealed record TensorSignature
 
     /// <summary>
     /// Whether this input accepts missing values. In JSON, a missing value is written as null. In a tensor, a missing value is NaN (FP32,
-    /// FP64), <see cref="long.MinValue"/> (INT64) or an empty string (BYTES). Missing values are never allowed in outputs, or in inputs of
-    /// any other datatype.
+    /// FP64), <see cref="long.MinValue"/> (INT64) or an empty string (BYTES). Other datatypes do not support missing values, and neither
+    /// do outputs.
     /// </summary>
     [Id(3)]
     public bool AllowsMissing { get; init; }
@@ -30,8 +30,8 @@ public sealed record TensorSignature
     public string? Column { get; init; }
 
     /// <summary>
-    /// The input's column type, if the model was trained in OrleansMl. The column type determines how values in strings, files and JSON are
-    /// parsed. If the column type is null, values are parsed according to the tensor's datatype.
+    /// The input's column type, if the model was trained in OrleansMl. The column type determines how the input's values are parsed from
+    /// strings, files and JSON. If the column type is null, values are parsed according to the tensor's datatype.
     /// </summary>
     [Id(5)]
     public Datasets.ColumnKind? Kind { get; init; }
@@ -53,8 +53,8 @@ public sealed record TensorSignature
     public IReadOnlyList<string>? Dimensions { get; init; }
 
     /// <summary>
-    /// Whether the model file declares no shape for this tensor, so that any rank is allowed. Use this property to distinguish a tensor of
-    /// any rank from a scalar, because <see cref="Shape"/> is empty in both cases.
+    /// Whether the model file declares no shape for this tensor, so that any rank is allowed. Such a tensor has an empty
+    /// <see cref="Shape"/>, just like a scalar. Use this property to distinguish the two.
     /// </summary>
     [Id(8)]
     public bool AnyRank { get; init; }
@@ -71,7 +71,7 @@ public sealed record TensorSignature
     public Datasets.FeatureOrigin? Feature { get; init; }
 
     /// <summary>
-    /// The value that replaces a missing value of this input when a file or dataset is scored. The value is formatted as in a CSV file.
+    /// The value to fill in if this input is missing in a file or dataset that is being scored. The value is formatted as in a CSV file.
     /// Imputation applies only to inputs that were always present in the training data. Null if nothing is imputed.
     /// </summary>
     [Id(11)]
@@ -94,8 +94,8 @@ public sealed record TensorSignature
     public IReadOnlyList<string>? Columns { get; init; }
 
     /// <summary>
-    /// The zero-based positions of the columns in which this input does not accept missing values. Used for imported models that take k
-    /// columns as one tensor and accept missing values in only some of them. Null if every column may be missing.
+    /// The columns that must have a value, as zero-based positions in this input. Used for imported models that take several columns as
+    /// one tensor, if only some of the columns may be missing. Null if every column may be missing.
     /// </summary>
     [Id(31)]
     public IReadOnlyList<int>? RequiredColumns { get; init; }

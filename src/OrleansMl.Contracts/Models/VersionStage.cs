@@ -9,7 +9,9 @@ public enum VersionStage
     /// </summary>
     Experiment,
 
-    /// <summary>The version was proposed for the alias <c>champion</c> and may already be approved, but has not received the alias yet.</summary>
+    /// <summary>
+    /// The version was proposed for the alias <c>champion</c> but has not received it yet. The proposal may be pending or approved.
+    /// </summary>
     Candidate,
 
     /// <summary>The version has the alias <c>champion</c>.</summary>

@@ -3,14 +3,14 @@ using System.Globalization;
 namespace OrleansMl.Contracts.Operations;
 
 /// <summary>
-/// Logarithmically spaced bucket bounds for histograms of durations. Logarithmic spacing gives percentiles the same relative accuracy
-/// whether the durations are microseconds or minutes.
+/// Logarithmically spaced bucket bounds for histograms of durations. With this spacing, estimated percentiles have the same relative
+/// error, whether the durations are microseconds or minutes.
 /// </summary>
 public static class DurationBuckets
 {
     /// <summary>
-    /// The default number of histogram buckets for each tenfold increase in duration. With the default, estimated percentiles are off by at
-    /// most 5%, even in the worst case where all durations are equal.
+    /// The default number of histogram buckets for each tenfold increase in duration. At this resolution, a percentile estimated from the
+    /// histogram is within 5% of the true value.
     /// </summary>
     public const int PerDecade = 50;
 

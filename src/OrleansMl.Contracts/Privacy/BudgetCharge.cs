@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Privacy;
 [Alias("oml.BudgetCharge")]
 public sealed record BudgetCharge
 {
-    /// <summary>The ID of the run that was charged. Callers without read access to the run see only its project's name.</summary>
+    /// <summary>
+    /// The ID of the run that spent this part of the privacy budget. If you have no read access to the run, you see its project's name
+    /// instead.
+    /// </summary>
     [Id(0)]
     public required string Run { get; init; }
 
@@ -17,7 +20,7 @@ public sealed record BudgetCharge
     [Id(2)]
     public required double Epsilon { get; init; }
 
-    /// <summary>The failure probability δ that the run has spent.</summary>
+    /// <summary>The δ that the run has spent from the dataset's (ε, δ) privacy budget.</summary>
     [Id(3)]
     public required double Delta { get; init; }
 

@@ -13,13 +13,13 @@ public sealed record DatasetPrivacy
     [Id(1)]
     public required PrivacyPolicy Policy { get; init; }
 
-    /// <summary>The charges that runs have made to the privacy budget, oldest first.</summary>
+    /// <summary>What each run has spent from the privacy budget, oldest first.</summary>
     [Id(2)]
     public IReadOnlyList<BudgetCharge> Charges { get; init; } = [];
 
-    /// <summary>The total ε that all charged runs have spent.</summary>
+    /// <summary>The total ε that training runs have spent from the dataset's privacy budget.</summary>
     public double SpentEpsilon => (double)Charges.Sum(charge => (decimal)charge.Epsilon);
 
-    /// <summary>The total δ that all charged runs have spent.</summary>
+    /// <summary>The total δ that training runs have spent from the dataset's privacy budget.</summary>
     public double SpentDelta => (double)Charges.Sum(charge => (decimal)charge.Delta);
 }

@@ -13,11 +13,11 @@ public sealed record PrivacyGuarantee
     [Id(1)]
     public required double Delta { get; init; }
 
-    /// <summary>The standard deviation of each step's noise, as a multiple of <see cref="ClipNorm"/>.</summary>
+    /// <summary>The standard deviation of the noise added in each training step, as a multiple of <see cref="ClipNorm"/>.</summary>
     [Id(2)]
     public required double NoiseMultiplier { get; init; }
 
-    /// <summary>The probability with which each row takes part in a step.</summary>
+    /// <summary>The probability that a given row is sampled for a training step.</summary>
     [Id(3)]
     public required double SamplingRate { get; init; }
 

@@ -37,7 +37,7 @@ public sealed record PrivacyPolicy
 
     /// <summary>The publicly known range or values of each column, by column name.</summary>
     [Id(3)]
-    [Key("The public ranges and values of the columns.", Unset = "none")]
+    [Key("The publicly known range or values of each column.", Unset = "none")]
     [Count(1, MaxColumns, Keys = "column names")]
     public IReadOnlyDictionary<string, PublicColumn> Columns
     {

@@ -10,7 +10,7 @@ namespace OrleansMl.Contracts.Privacy;
 [Alias("oml.PublicColumn")]
 public sealed record PublicColumn
 {
-    /// <summary>The maximum total number of values that a privacy policy can declare across all columns.</summary>
+    /// <summary>The maximum number of categories, classes and tags that a privacy policy can list, summed over all columns.</summary>
     public const int MaxValues = 10_000;
 
     /// <summary>The lower end of the column's usual range.</summary>
@@ -24,26 +24,26 @@ public sealed record PublicColumn
 
     /// <summary>The upper end of the column's usual range.</summary>
     [Id(1)]
-    [Key("The upper end of the usual range.", Unset = "none")]
+    [Key("The upper end of the column's usual range.", Unset = "none")]
     [Range(-1e18, 1e18)]
     public double? Max { get; init; }
 
     /// <summary>The column's approximate mean. If no mean is declared, the middle of the column's range is used.</summary>
     [Id(2)]
-    [Key("The approximate mean.", Unset = "the middle of the range")]
+    [Key("The column's approximate mean.", Unset = "the middle of the range")]
     [Range(-1e18, 1e18)]
     public double? Mean { get; init; }
 
     /// <summary>The column's approximate standard deviation. If no standard deviation is declared, a quarter of the column's range is used.</summary>
     [Id(3)]
-    [Key("The approximate standard deviation.", Unset = "a quarter of the range")]
+    [Key("The column's approximate standard deviation.", Unset = "a quarter of the range")]
     [Range(0, 1e18, Above = true)]
     public double? Std { get; init; }
 
     /// <summary>The publicly known categories, classes or tags that the column can contain.</summary>
     [Id(4)]
     [Key(
-        "The categories, classes or tags.",
+        "The categories, classes or tags that the column can contain.",
         Unset = "for an integer column, every integer from min to max"
     )]
     [Count(1, MaxValues)]
@@ -63,7 +63,7 @@ public sealed record PublicColumn
     /// <summary>The end of the column's typical date range.</summary>
     [Id(6)]
     [Key(
-        "The end of a date column's typical range. Include a time of day if the model should use the hour.",
+        "The end of a date column's typical range. Include a time of day if the model should use the hour as a feature.",
         Unset = "none"
     )]
     [Text("a date such as 2030-01-01", 40)]

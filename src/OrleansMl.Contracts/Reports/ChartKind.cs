@@ -12,8 +12,8 @@ public enum ChartKind
     Bar = 1,
 
     /// <summary>
-    /// A scatter plot with one dot per point. If the chart has categories, the category names label the Y axis at positions 0, 1, 2 and so
-    /// on.
+    /// A scatter plot with one dot per point. If the chart has categories, their names appear on the Y axis: the first at Y = 0, the
+    /// second at Y = 1, and so on.
     /// </summary>
     Scatter = 2,
 

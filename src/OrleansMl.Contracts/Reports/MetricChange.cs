@@ -19,9 +19,9 @@ public sealed record MetricChange
     public double? Difference => Model?.Value - Against?.Value;
 
     /// <summary>
-    /// The result of comparing the metric between the two model versions: <c>better</c>, <c>worse</c> or <c>within noise</c>. The result is
-    /// <c>within noise</c> if the two 95% confidence intervals overlap. Null if the metric has no confidence intervals, or has no
-    /// preferred direction (higher or lower).
+    /// The result of comparing the metric between the two model versions: <c>better</c>, <c>worse</c> or <c>within noise</c>. The result
+    /// is <c>within noise</c> if the two 95% confidence intervals overlap. Null if the metric has no confidence intervals. Also null if
+    /// neither higher nor lower values count as better.
     /// </summary>
     public string? Verdict
     {

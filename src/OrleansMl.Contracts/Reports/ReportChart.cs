@@ -9,7 +9,7 @@ public sealed record ReportChart
     /// <summary>The heading.</summary>
     public required string Title { get; init; }
 
-    /// <summary>An explanation of how to read the chart, which may be empty.</summary>
+    /// <summary>An explanation of how to read the chart, or an empty string.</summary>
     public string Description { get; init; } = "";
 
     /// <summary>How the series are drawn.</summary>

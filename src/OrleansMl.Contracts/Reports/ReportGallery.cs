@@ -9,7 +9,7 @@ public sealed record ReportGallery
     /// <summary>The heading.</summary>
     public required string Title { get; init; }
 
-    /// <summary>An explanation of how to interpret the images, which may be empty.</summary>
+    /// <summary>An explanation of how to interpret the images, or an empty string.</summary>
     public string Description { get; init; } = "";
 
     /// <summary>The number of images to display in each row. If null, the code that renders the report chooses the number.</summary>

@@ -6,7 +6,10 @@ namespace OrleansMl.Contracts.Reports;
 /// </summary>
 public sealed record ReportSection
 {
-    /// <summary>The section's name, such as <c>robustness</c>. Promotion rules use this name as the prefix of the section's metrics.</summary>
+    /// <summary>
+    /// The section's name, such as <c>robustness</c>. In promotion rules, a metric starts with its section's name, as in
+    /// <c>robustness.pgd_accuracy</c>.
+    /// </summary>
     public required string Name { get; init; }
 
     /// <summary>The heading.</summary>

@@ -5,8 +5,8 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Contracts.Reports;
 
 /// <summary>
-/// A summary of a stored model report, with the report's metrics and artifact ID but no data rows. A <c>report</c> task returns this
-/// summary as its result.
+/// A summary of a stored model report. It contains the metrics and the report's artifact ID, but no rows from the dataset. A
+/// <c>report</c> task returns this summary as its result.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ReportSummary")]

@@ -12,8 +12,8 @@ public sealed record SearchState
     public required DatasetVersionId Dataset { get; init; }
 
     /// <summary>
-    /// The dataset that the trials train on, created by joining the feature views to the search's dataset. <c>TrainingSet</c> is null if
-    /// the search uses no feature views.
+    /// The dataset that the trials train on. It is the original dataset plus the features joined from feature views. <c>TrainingSet</c>
+    /// is null if the search uses no feature views.
     /// </summary>
     public DatasetVersionId? TrainingSet { get; init; }
 
@@ -46,7 +46,8 @@ public sealed record SearchState
     public required int Parallel { get; init; }
 
     /// <summary>
-    /// The best configurations of earlier searches on similar datasets, by search space. A new search uses them for its first trials.
+    /// The best configurations of earlier searches on similar datasets, grouped by search space. A new search uses them for its first
+    /// trials.
     /// </summary>
     public IReadOnlyDictionary<
         string,
@@ -55,14 +56,14 @@ public sealed record SearchState
         new Dictionary<string, IReadOnlyList<IReadOnlyDictionary<string, string>>>();
 
     /// <summary>
-    /// Whether the search starts with one quick trial of each model family. Release 0.2.0 orders its trials differently. For
-    /// compatibility, this property is false if a silo on that release might run the search.
+    /// Whether the search starts with one quick trial of each model family. Release 0.2.0 does not support this trial order, so the
+    /// property is false if a 0.2.0 silo might run the search.
     /// </summary>
     public bool IsAnytime { get; init; }
 
     /// <summary>
-    /// The model families, such as <c>network</c>, for which an automatic search produced no scored trial. The list of untried families is
-    /// filled in when the trials end.
+    /// The model families, such as <c>network</c>, that an automatic search did not manage to score in any trial. The list is filled in
+    /// when the trials end.
     /// </summary>
     public IReadOnlyList<string> UntriedFamilies { get; init; } = [];
 
@@ -122,8 +123,7 @@ public sealed record SearchState
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>
-    /// The warnings about the search itself. After the final model is trained, the warnings also include the findings of that model's
-    /// leakage and sanity checks.
+    /// The warnings about the search itself. Once the final model is trained, any warnings from its leakage and sanity checks are added.
     /// </summary>
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
 

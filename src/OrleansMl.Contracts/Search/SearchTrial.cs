@@ -63,7 +63,7 @@ public sealed record SearchTrial
 
     /// <summary>
     /// The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 if the trial did not use early
-    /// stopping, or if it trained a tree model with several outputs.
+    /// stopping. It is also 0 for a tree model with several outputs.
     /// </summary>
     [JsonIgnore]
     public double BestIteration
@@ -74,7 +74,7 @@ public sealed record SearchTrial
 
     /// <summary>
     /// The number of trees or epochs that early stopping chose, averaged over the folds. The value is 0 if the trial did not use early
-    /// stopping, or if it trained a tree model with several outputs.
+    /// stopping. It is also 0 for a tree model with several outputs.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public double Length { get; init; }

@@ -19,7 +19,7 @@ public sealed record BatchStatistics
     [Id(2)]
     public DurationStatistics ComputeInfer { get; init; }
 
-    /// <summary>The time spent splitting a batch's output rows among the requests in the batch.</summary>
+    /// <summary>The time spent splitting a batch's output into one response per request.</summary>
     [Id(3)]
     public DurationStatistics ComputeOutput { get; init; }
 }

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>Manages the serving policy of a model, keyed by the model's name.</summary>
+/// <summary>Manages the serving policy of a model. The grain's key is the model's name.</summary>
 [Alias("oml.IModelServingGrain")]
 [ClientAccess(Permission.None)]
 [GrainResource(ResourceKind.Model)]

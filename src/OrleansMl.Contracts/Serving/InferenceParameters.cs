@@ -46,7 +46,7 @@ public sealed record InferenceParameters
 
     /// <summary>
     /// The request's position in its sequence (<c>sequence_step</c>), starting at 1. A request with a step number is applied at most
-    /// once, and only at that position in the sequence. A step of 0 places the request at the sequence's next position.
+    /// once, and only at that position in the sequence. With step 0, the request simply takes the next position.
     /// </summary>
     [Id(6)]
     public long SequenceStep { get; init; }

@@ -24,9 +24,9 @@ public sealed record InferenceRequest
     public InferenceParameters Parameters { get; init; } = InferenceParameters.None;
 
     /// <summary>
-    /// The pooled memory that holds the input tensors, or null if the tensors use ordinary garbage-collected memory. The caller
-    /// releases the pooled memory when the response arrives or the request is cancelled. To keep reading the inputs after that, first
-    /// take your own reference with <see cref="TensorMemory.Hold"/>. This property is not serialized.
+    /// The pooled memory that holds the input tensors, or null if the tensors use ordinary garbage-collected memory. The caller releases
+    /// the pooled memory when the response arrives or the request is cancelled. If you need the inputs for longer, call
+    /// <see cref="TensorMemory.Hold"/> before the memory is released. This property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

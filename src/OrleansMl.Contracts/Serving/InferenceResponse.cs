@@ -23,7 +23,7 @@ public sealed record InferenceResponse
     [Id(3)]
     public required IReadOnlyList<InferenceTensor> Outputs { get; init; }
 
-    /// <summary>Whether the response is the cached response to an identical earlier request.</summary>
+    /// <summary>Whether the response came from the cache, because an identical request was served earlier.</summary>
     [Id(4)]
     public bool IsCached { get; init; }
 
@@ -40,9 +40,8 @@ public sealed record InferenceResponse
 
     /// <summary>
     /// The pooled memory that holds the output tensors, or null if the tensors use ordinary garbage-collected memory. The caller releases
-    /// this memory when it is done with the response. To keep reading the outputs after that, first take your own reference with
-    /// <see cref="TensorMemory.Hold"/>. This
-    /// property is not serialized.
+    /// this memory when it is done with the response. If you need the outputs for longer, call <see cref="TensorMemory.Hold"/> before the
+    /// memory is released. This property is not serialized.
     /// </summary>
     [JsonIgnore]
     [field: NonSerialized]

@@ -20,6 +20,6 @@ public sealed record Prediction
     /// <summary>The values of each model output for this example, by output name.</summary>
     public required IReadOnlyDictionary<string, JsonElement> Outputs { get; init; }
 
-    /// <summary>Notes on this prediction, one sentence each, such as a category not seen in training.</summary>
+    /// <summary>Notes on this prediction, one sentence each. For example, a note can report a category that was not seen in training.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -20,10 +20,10 @@ public sealed record SequencePolicy
     public IReadOnlyList<SequenceStateSpec> States { get; init; } = [];
 
     /// <summary>
-    /// Whether a request can start a sequence without setting <c>sequence_start</c>. With implicit start enabled, a request for an
-    /// expired sequence restarts the sequence from the initial state, without an error.
+    /// Whether a request can start a sequence without setting <c>sequence_start</c>. If true, an expired sequence silently restarts from
+    /// the initial state on its next request.
     /// </summary>
-    /// <value>The default is false, so a request for an inactive sequence is rejected unless it sets <c>sequence_start</c>.</value>
+    /// <value>The default is false, so the first request of a new or expired sequence must set <c>sequence_start</c>.</value>
     [Id(1)]
     public bool ImplicitStart { get; init; }
 
@@ -48,8 +48,8 @@ public sealed record SequencePolicy
     public int MaxSequences { get; init; } = 10_000;
 
     /// <summary>
-    /// The maximum size of a sequence's state, 1 byte to 1 MiB. A sequence's state is written to the database on every request. A
-    /// request whose new state would exceed the size limit is rejected and has no effect.
+    /// The maximum size of a sequence's state, 1 byte to 1 MiB. A sequence's state is written to the database on every request. If a
+    /// request would make the state too large, the request is rejected and has no effect.
     /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(5)]
@@ -68,7 +68,8 @@ public sealed record SequencePolicy
 
     /// <summary>
     /// The maximum total size of the responses that a sequence stores for retries, 1 byte to 1 MiB. The oldest stored responses are
-    /// evicted first. If a request with an ID produces a response that is too large to store, the request is rejected and has no effect.
+    /// evicted first. If a request has an ID and its response is too large to store, the request is rejected. The sequence's state then
+    /// stays unchanged.
     /// </summary>
     /// <value>The default is 64 KiB.</value>
     [Id(7)]

@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Serving;
 
-/// <summary>A state tensor of a sequence: a model output of one request that becomes a model input of the next request.</summary>
+/// <summary>
+/// A tensor that carries state through a sequence of requests. The model outputs it in one request and receives it as an input in the
+/// next.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.SequenceStateSpec")]
 public sealed record SequenceStateSpec
@@ -9,7 +12,7 @@ public sealed record SequenceStateSpec
     [Id(0)]
     public required string Input { get; init; }
 
-    /// <summary>The model output that produces the sequence's state. Its datatype must match that of the input that receives the state.</summary>
+    /// <summary>The model output that produces the sequence's state. It must have the same datatype as the corresponding state input.</summary>
     [Id(1)]
     public required string Output { get; init; }
 
@@ -21,8 +24,8 @@ public sealed record SequenceStateSpec
     public IReadOnlyList<long>? Shape { get; init; }
 
     /// <summary>
-    /// The values of the initial state in row-major order: one per element, or a single value for all elements. Null initializes the
-    /// state with zeros or empty strings. Initial values are not allowed for a state of datatype BYTES.
+    /// The values of the initial state in row-major order. You can also give a single value, which fills the whole tensor. Null
+    /// initializes the state with zeros or empty strings. Initial values are not allowed for a state of datatype BYTES.
     /// </summary>
     [Id(3)]
     public IReadOnlyList<double>? Initial { get; init; }

@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Serving.Traffic;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// The serving settings for all versions of a model. Each section of the policy controls one feature, such as batching or caching,
-/// and an omitted section uses its defaults. The policy is always replaced as a whole, never modified in place.
+/// The serving settings for all versions of a model. Each section of the policy controls one feature, such as batching or caching. An
+/// omitted section uses its defaults. The policy is always replaced as a whole, never modified in place.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ServingPolicy")]

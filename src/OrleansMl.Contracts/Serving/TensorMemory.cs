@@ -3,7 +3,7 @@ using System.Buffers;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// Pooled memory for tensors, which returns to its pool once every holder of a reference has released it. Failing to release the
+/// Pooled memory for tensors. The memory returns to its pool once all references to it have been released. Failing to release the
 /// memory is safe, because the garbage collector then reclaims it. Reading the memory after releasing it is unsafe, because the pool
 /// may have reused it for other tensors. Only one thread at a time may call <see cref="Rent"/>, but any thread may call
 /// <see cref="Hold"/> and <see cref="Release"/>.

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Models;
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>
-/// The inference statistics of a model version since the silos started, for one silo or summed over all silos. The fields follow the
-/// statistics extension of the Open Inference Protocol.
+/// The inference statistics of a model version on one silo, or summed over all silos. Counting begins when a silo starts. The fields
+/// follow the statistics extension of the Open Inference Protocol.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.VersionStatistics")]
@@ -46,7 +46,9 @@ public sealed record VersionStatistics
     [Id(8)]
     public DurationStatistics ComputeInfer { get; init; }
 
-    /// <summary>The time spent splitting a batch's output rows among its requests, counted once for each request in the batch.</summary>
+    /// <summary>
+    /// The time spent splitting a batch's output into one response per request. This time is counted once for each request in the batch.
+    /// </summary>
     [Id(9)]
     public DurationStatistics ComputeOutput { get; init; }
 

@@ -21,8 +21,7 @@ public sealed record WatchPolicy
 
     /// <summary>
     /// The dataset version that live requests are compared with to detect drift. Null selects the dataset that the model version was
-    /// trained on, according to its lineage. An imported model has a default reference dataset only if it was imported with
-    /// <c>--dataset</c>.
+    /// trained on. An imported model has a default reference dataset only if it was imported with <c>--dataset</c>.
     /// </summary>
     [Id(1)]
     public DatasetVersionId? Reference { get; init; }

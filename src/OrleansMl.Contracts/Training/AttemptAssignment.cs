@@ -9,7 +9,7 @@ public sealed record AttemptAssignment
     [Id(0)]
     public required TrainingRunId Run { get; init; }
 
-    /// <summary>The attempt's number, which serves as a fencing token against outdated attempts.</summary>
+    /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>
     [Id(1)]
     public required int Attempt { get; init; }
 

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The reply to a training attempt's report, which tells the attempt to continue or stop.</summary>
+/// <summary>Tells a training attempt whether to continue or stop. The attempt receives this value in reply to its reports.</summary>
 [GenerateSerializer]
 [Alias("oml.AttemptDirective")]
 public enum AttemptDirective

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.AttemptEnd")]
 public sealed record AttemptEnd
 {
-    /// <summary>The attempt's number, which serves as a fencing token against outdated attempts.</summary>
+    /// <summary>The attempt's number, which serves as a fencing token: the run rejects reports from earlier attempts.</summary>
     [Id(0)]
     public required int Attempt { get; init; }
 

@@ -5,7 +5,10 @@ namespace OrleansMl.Contracts.Training;
 [Alias("oml.AttemptSnapshot")]
 public sealed record AttemptSnapshot
 {
-    /// <summary>The attempt's number, counted from 1. The attempt number also serves as a fencing token against outdated attempts.</summary>
+    /// <summary>
+    /// The attempt's number, counted from 1. The attempt number also serves as a fencing token: the run rejects reports from earlier
+    /// attempts.
+    /// </summary>
     [Id(0)]
     public required int Number { get; init; }
 

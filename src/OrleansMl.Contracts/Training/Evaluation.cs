@@ -28,20 +28,19 @@ public sealed record Evaluation
     public IReadOnlyList<IReadOnlyList<long>> ConfusionMatrix { get; init; } = [];
 
     /// <summary>
-    /// The scores of a baseline model that ignores its inputs, computed on the same rows and listed by metric name. A regression baseline
-    /// predicts the mean of the training targets. A classification baseline predicts the most frequent training class, with the class
-    /// frequencies as probabilities. The baseline scores are empty if no baseline was evaluated.
+    /// The scores of a baseline model that ignores its inputs, keyed by metric name. The baseline is scored on the same rows as the
+    /// trained model. A regression baseline predicts the mean of the training targets. A classification baseline predicts the most
+    /// frequent training class. Its probabilities are the class frequencies. The baseline scores are empty if no baseline was evaluated.
     /// </summary>
     [Id(5)]
     public IReadOnlyDictionary<string, double> Baseline { get; init; } =
         new Dictionary<string, double>();
 
     /// <summary>
-    /// Whether the model is significantly better than its baseline, by output name. For regression, the significance test compares squared
-    /// errors. For classification, the significance test normally compares accuracy. If the classes are imbalanced or the output has a
-    /// decision threshold, the test compares ROC AUC instead. If the classes are weighted, the significance test compares mean recall. In
-    /// online training, the significance test compares accuracy or absolute errors. <c>BeatsBaseline</c> is empty if no baseline was
-    /// evaluated.
+    /// Whether the model is significantly better than its baseline, by output name. For regression, the significance test compares
+    /// squared errors. For classification, it normally compares accuracy. If the classes are imbalanced or the output has a decision
+    /// threshold, the test compares ROC AUC instead. If the classes are weighted, the test compares mean recall. In online training, it
+    /// compares accuracy or absolute errors. <c>BeatsBaseline</c> is empty if no baseline was evaluated.
     /// </summary>
     [Id(6)]
     public IReadOnlyDictionary<string, bool> BeatsBaseline { get; init; } =
@@ -49,7 +48,7 @@ public sealed record Evaluation
 
     /// <summary>
     /// Separate scores for older and newer rows, if the dataset grew over several versions. Rows are grouped by the version that added
-    /// them. After a warm start, rows added since the earlier model was trained are also scored separately.
+    /// them. If the run warm-started from an earlier model, the rows that are newer than that model also get their own score.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<EvaluationPart> Parts { get; init; } = [];
@@ -63,8 +62,9 @@ public sealed record Evaluation
         new Dictionary<string, double>();
 
     /// <summary>
-    /// For a run that was warm-started from an earlier model, the last dataset version that this earlier model was trained on. Rows added
-    /// after that version count as new. Null if the run had no warm start, or if the earlier model was trained on another dataset.
+    /// Separates old rows from new rows when a run warm-starts from an earlier model. The value is the last dataset version that the
+    /// earlier model was trained on. Rows added after that version count as new. Null if the run had no warm start, or if the earlier
+    /// model was trained on another dataset.
     /// </summary>
     [Id(9)]
     public int? Since { get; init; }
@@ -86,15 +86,15 @@ public sealed record Evaluation
     }
 
     /// <summary>
-    /// A short description of how the confidence intervals account for correlation between rows, such as <c>assume independent rows</c>. Null if
-    /// the evaluation has no confidence intervals.
+    /// A short description of how the confidence intervals were computed, such as <c>assume independent rows</c>. It says whether they
+    /// account for correlation between rows. Null if the evaluation has no confidence intervals.
     /// </summary>
     [Id(12)]
     public string? IntervalMethod { get; init; }
 
     /// <summary>
-    /// A summary of each output's baseline and distribution of predictions, by output name. Model versions that were trained by release
-    /// 0.2.0 or earlier have no output summaries.
+    /// A summary of each output, keyed by its name. The summary describes the baseline and how the model's predictions are distributed.
+    /// Model versions that were trained by release 0.2.0 or earlier have no output summaries.
     /// </summary>
     [Id(13)]
     public IReadOnlyDictionary<string, OutputSummary> Outputs
@@ -104,15 +104,15 @@ public sealed record Evaluation
     }
 
     /// <summary>
-    /// The column that assigns rows to groups, such as a customer ID, or null if the rows are not grouped. Later evaluations of the model
-    /// version use the same group column to compute their confidence intervals.
+    /// The column that assigns rows to groups, such as a customer ID, or null if the rows are not grouped. When the model version is
+    /// evaluated again, its confidence intervals take these groups into account.
     /// </summary>
     [Id(14)]
     public string? GroupColumn { get; init; }
 
     /// <summary>
-    /// The column that holds each row's time, or null if there is no time column. Later evaluations of the model version use the same time
-    /// column to compute their confidence intervals.
+    /// The column that holds each row's time, or null if there is none. When the model version is evaluated again, its confidence
+    /// intervals take these times into account.
     /// </summary>
     [Id(15)]
     public string? TimeColumn { get; init; }

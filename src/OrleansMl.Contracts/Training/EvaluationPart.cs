@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>A model's scores on part of a split: the rows that were added in a given range of dataset versions, such as versions 3 to 5.</summary>
+/// <summary>
+/// A model's scores on part of a data split. The part consists of the rows that were added in a given range of dataset versions, such
+/// as versions 3 to 5.
+/// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.EvaluationPart")]
 public sealed record EvaluationPart

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>
-/// A compute slot, which executes one training attempt at a time. The grain key is the slot's ID, such as <c>silo-1/cpu:0</c>. A slot's
-/// grain is activated only on the silo that its ID names.
+/// A compute slot, which executes one training attempt at a time. The grain key is the slot's ID, such as <c>silo-1/cpu:0</c>. A
+/// slot's grain is activated only on the silo named in that ID.
 /// </summary>
 [Alias("oml.IComputeSlotGrain")]
 [ClientAccess(Permission.None)]

@@ -18,8 +18,8 @@ public sealed record MetricPoint
     public required string Series { get; init; }
 
     /// <summary>
-    /// The training time up to this point, in seconds. If the run resumed from a checkpoint, the elapsed time includes the time that
-    /// earlier attempts took to reach that checkpoint.
+    /// The training time up to this point, in seconds. If the run resumed from a checkpoint, the training that led up to the checkpoint
+    /// is included.
     /// </summary>
     [Id(3)]
     public required double ElapsedSeconds { get; init; }

@@ -19,8 +19,8 @@ public sealed record OutputSummary
     }
 
     /// <summary>
-    /// The number of training rows in each class. The baseline predicts the most frequent class, with the class frequencies as
-    /// probabilities.
+    /// The number of training rows in each class. These counts define the baseline model, which always predicts the most frequent class.
+    /// Its probabilities are the class frequencies.
     /// </summary>
     [Id(1)]
     public IReadOnlyList<long> TrainingCounts
@@ -40,7 +40,7 @@ public sealed record OutputSummary
     [Id(3)]
     public double? BaselineValue { get; init; }
 
-    /// <summary>The number of evaluated rows for which the model predicted each class.</summary>
+    /// <summary>How often the model predicted each class on the evaluated rows.</summary>
     [Id(4)]
     public IReadOnlyList<long> PredictedCounts
     {

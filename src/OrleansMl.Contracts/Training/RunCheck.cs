@@ -35,7 +35,7 @@ public sealed record RunCheck
     [Id(6)]
     public required long Parameters { get; init; }
 
-    /// <summary>The complete configuration as YAML. It includes the values that were inferred from the data for settings that you omitted.</summary>
+    /// <summary>The complete configuration as YAML. Settings that you omitted are filled in, including those inferred from the data.</summary>
     [Id(7)]
     public required string Configuration { get; init; }
 

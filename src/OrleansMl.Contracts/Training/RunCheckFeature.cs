@@ -18,12 +18,12 @@ public sealed record RunCheckFeature
     public required string Type { get; init; }
 
     /// <summary>
-    /// A summary of the column's values. It shows either their range, or a count of distinct values with the most frequent ones.
+    /// A summary of the column's values. It shows either their range, or how many distinct values there are and which are most frequent.
     /// </summary>
     [Id(3)]
     public required string Values { get; init; }
 
-    /// <summary>The number of values that the network receives for an input or produces for an output.</summary>
+    /// <summary>The number of values that represent this input or output in the network.</summary>
     [Id(4)]
     public required int Width { get; init; }
 }

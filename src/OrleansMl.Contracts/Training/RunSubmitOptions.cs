@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Training;
 
-/// <summary>The options of a run's submission that are not part of its configuration.</summary>
+/// <summary>Options for submitting a run. They are separate from the training configuration.</summary>
 public sealed record RunSubmitOptions
 {
     /// <summary>The run's priority, from -100 to 100. Runs with a higher priority start sooner.</summary>

@@ -63,7 +63,7 @@ public sealed record TrainingRunSpec
 
     /// <summary>
     /// Whether omitted settings are inferred from the data. If <c>DataDecides</c> is false, the run uses the fixed defaults of release
-    /// 0.1.0. Those defaults are needed for compatibility if a silo on release 0.1.0 submitted the run or might have to resume it.
+    /// 0.1.0. This is necessary if a 0.1.0 silo submitted the run or might resume it.
     /// </summary>
     [Id(10)]
     public bool DataDecides { get; init; }
@@ -91,9 +91,9 @@ public sealed record TrainingRunSpec
     public string? Topic { get; init; }
 
     /// <summary>
-    /// The source of each model input: a dataset column or a feature view. If the run uses feature views, <c>Data</c> names the original dataset,
-    /// while <see cref="Dataset"/> names the dataset with the features joined to it. <c>Data</c> is null for runs submitted with release
-    /// 0.2.0 or earlier.
+    /// The source of each model input: a dataset column or a feature view. If the run uses feature views, <c>Data</c> names the original
+    /// dataset. <see cref="Dataset"/> then names the result of joining the features to it. <c>Data</c> is null for runs submitted with
+    /// release 0.2.0 or earlier.
     /// </summary>
     [Id(20)]
     public Models.DataRequirement? Data { get; init; }

@@ -46,8 +46,8 @@ public sealed record TrainingRunSummary
     public Models.ModelVersionId? Version { get; init; }
 
     /// <summary>
-    /// Whether the promotion alias was moved to the run's model version. The value is null until the version is registered, and for runs
-    /// without promotion rules.
+    /// Whether the promotion alias was moved to the run's model version. The value is null until the version is registered. It stays null
+    /// if the run has no promotion rules.
     /// </summary>
     public bool? Promoted { get; init; }
 

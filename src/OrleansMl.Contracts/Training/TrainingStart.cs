@@ -27,15 +27,14 @@ public sealed record TrainingStart
     [Id(10)]
     public Datasets.SplitBoundary? TrainedUntil { get; init; }
 
-    /// <summary>Whether the model version was trained with cross-validation, which means that it was also trained on the validation rows.</summary>
+    /// <summary>Whether the model version was trained with cross-validation. If so, its training data included the validation rows.</summary>
     [Id(11)]
     public bool IsCrossValidated { get; init; }
 
     /// <summary>
-    /// Whether the run reuses the earlier model's input types instead of inferring them again from the data.
-    /// Explicitly configured types are not affected.
-    /// For compatibility, this is
-    /// false if a silo on release 0.2.0 submitted the run or might have to resume it.
+    /// Whether the run reuses the earlier model's input types instead of inferring them again from the data. Explicitly configured types
+    /// are not affected. Release 0.2.0 always infers the types. This property is therefore false if a 0.2.0 silo submitted the run or
+    /// might resume it.
     /// </summary>
     [Id(12)]
     public bool KeepsInputTypes { get; init; }

@@ -12,15 +12,15 @@ public static class TrainingWarningCodes
     /// <summary>The model scores far better on its training rows than on held-out rows.</summary>
     public const string Overfitting = "overfitting";
 
-    /// <summary>The target is autocorrelated along a date column, but the rows were not split by time.</summary>
+    /// <summary>The target is autocorrelated over time, according to a date column, but the rows were not split by time.</summary>
     public const string TemporalLeakage = "temporal_leakage";
 
-    /// <summary>Rows of the same entity, such as a customer, have similar targets and occur in both the training and the held-out data.</summary>
+    /// <summary>The same entity, such as a customer, has rows in both the training and the held-out data. These rows have similar targets.</summary>
     public const string GroupLeakage = "group_leakage";
 
     /// <summary>
-    /// The tuned decision threshold is unreliable. It misses the tuning goal, makes the model predict only one class, or is based on too
-    /// few rows.
+    /// The tuned decision threshold is unreliable. Either it misses the goal it was tuned for, it makes the model predict only one class,
+    /// or it is based on too few rows.
     /// </summary>
     public const string DecisionThreshold = "decision_threshold";
 

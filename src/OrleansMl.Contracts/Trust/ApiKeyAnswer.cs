@@ -10,8 +10,7 @@ public sealed record ApiKeyAnswer
     public required ApiKeySnapshot Key { get; init; }
 
     /// <summary>
-    /// The complete API key including its secret, which is returned only once. Null if the request revoked the key or repeated an earlier
-    /// request.
+    /// The complete API key including its secret, which is returned only once. Null when you revoke a key or repeat an earlier request.
     /// </summary>
     public string? Secret { get; init; }
 
@@ -24,6 +23,6 @@ public sealed record ApiKeyAnswer
     /// </summary>
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
 
-    /// <summary>The maximum number of seconds until the API key change takes effect on the silos that have not yet confirmed the change.</summary>
+    /// <summary>Silos that have not yet confirmed the change to the API key will apply it within this many seconds.</summary>
     public double WithinSeconds { get; init; }
 }

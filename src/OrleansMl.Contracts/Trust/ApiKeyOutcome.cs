@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>A durable API key change, with the silos that have applied it.</summary>
+/// <summary>The result of changing an API key. The change is stored durably, and the result lists the silos that have applied it.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ApiKeyOutcome")]
 public sealed record ApiKeyOutcome
@@ -21,7 +21,7 @@ public sealed record ApiKeyOutcome
     public IReadOnlyList<string> Confirmed { get; init; } = [];
 
     /// <summary>
-    /// The silos that did not confirm the change in time. A silo that missed the change applies it when the silo next reloads the API keys.
+    /// The silos that did not confirm the change in time. A silo that missed the change applies it the next time it reloads the API keys.
     /// If reloading keeps failing for <c>KeyRing:StaleSeconds</c> seconds, the silo's copy of the keys may be outdated. The silo then
     /// rejects all stored API keys.
     /// </summary>

@@ -30,11 +30,11 @@ public sealed record ApiKeyRequest
     public LimitPolicy? Limits { get; init; }
 
     /// <summary>
-    /// An idempotency key chosen by the caller. A repeated request does not create a second API key, and the response to the repeated
-    /// request omits the secret.
+    /// An idempotency key chosen by the caller. A repeated request does not create a second API key. Only the first response contains the
+    /// secret.
     /// </summary>
     public string? CommandId { get; init; }
 
-    /// <summary>The key's roles in each project, where the project name <c>*</c> means all projects. By default, the key has no project roles.</summary>
+    /// <summary>The key's roles in each project. The project name <c>*</c> means all projects. By default, the key has no project roles.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

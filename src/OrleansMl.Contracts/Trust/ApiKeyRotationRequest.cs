@@ -7,8 +7,8 @@ public sealed record ApiKeyRotationRequest
     public double? GraceSeconds { get; init; }
 
     /// <summary>
-    /// An idempotency key chosen by the caller. A repeated request does not create a second secret, and the response to the repeated
-    /// request omits the secret.
+    /// An idempotency key chosen by the caller. A repeated request does not create a second secret. Only the first response contains the
+    /// secret.
     /// </summary>
     public string? CommandId { get; init; }
 }

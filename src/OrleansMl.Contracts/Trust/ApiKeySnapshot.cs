@@ -54,7 +54,7 @@ public sealed record ApiKeySnapshot
     [Id(10)]
     public LimitPolicy? Limits { get; init; }
 
-    /// <summary>The key's roles in each project, where the project name <c>*</c> means all projects. Null if the key has no project roles.</summary>
+    /// <summary>The key's roles in each project. The project name <c>*</c> means all projects. Null if the key has no project roles.</summary>
     [Id(11)]
     public IReadOnlyDictionary<string, IReadOnlyList<AccessRole>>? ProjectRoles { get; init; }
 }

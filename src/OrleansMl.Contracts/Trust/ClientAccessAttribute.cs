@@ -1,9 +1,9 @@
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
-/// Declares the permission that an Orleans client's token needs to call a grain method. An attribute on an interface is the default for all
-/// methods of that interface. Methods that lack this attribute are closed to clients, including Orleans' own methods. Grains and silos can call
-/// all methods.
+/// Declares the permission that an Orleans client's token needs to call a grain method. An attribute on an interface is the default
+/// for all methods of that interface. Clients cannot call a method that lacks this attribute, even one that is built into Orleans.
+/// Grains and silos can call all methods.
 /// </summary>
 /// <param name="any">The permissions that allow the call. The client's token needs at least one of them. The value
 /// <see cref="Permission.None"/> denies access to every client.</param>

@@ -6,7 +6,7 @@ public enum ClientScope
     /// <summary>The method may reveal information about any model, so the token must have access to all models.</summary>
     All,
 
-    /// <summary>The token must have access to the model in the grain's key, which has the form <c>MODEL</c> or <c>MODEL@…</c>.</summary>
+    /// <summary>The grain's key names a model, as <c>MODEL</c> or <c>MODEL@…</c>. The token must have access to that model.</summary>
     Key,
 
     /// <summary>The method does not involve a model, so the token's model restrictions are ignored.</summary>

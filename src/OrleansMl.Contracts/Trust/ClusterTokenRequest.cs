@@ -14,7 +14,7 @@ public sealed record ClusterTokenRequest
 
     /// <summary>
     /// The token's lifetime in seconds, at least 30. The setting <c>ClusterTokens:LifetimeSeconds</c> is both the default and the maximum
-    /// lifetime. The new token never outlives the API key or token that requested it.
+    /// lifetime. The new token expires no later than the credential that you use to request it.
     /// </summary>
     public double? LifetimeSeconds { get; init; }
 

@@ -8,8 +8,8 @@ namespace OrleansMl.Contracts.Trust;
 public sealed class GrainResourceAttribute : Attribute
 {
     /// <summary>
-    /// Declares that the grain's key is the name of a resource. Any suffix of the key that begins with <c>@</c>, such as a version, is
-    /// ignored.
+    /// Declares that the grain's key is the name of a resource. Everything from an <c>@</c> onwards is ignored, so <c>churn@7</c> refers
+    /// to <c>churn</c>.
     /// </summary>
     public GrainResourceAttribute(ResourceKind kind) =>
         (Target, Kind) = (AccessTarget.Resource, kind);

@@ -47,7 +47,7 @@ public interface IApiKeyRingGrain : IGrainWithStringKey
     /// Changes a project, and returns once the change is durable. Projects and API keys are stored together, so that silos always load a
     /// consistent snapshot of both.
     /// </summary>
-    /// <exception cref="InvalidInputException">The project's name, its quotas or the request to share a resource is invalid.</exception>
+    /// <exception cref="InvalidInputException">The change contains an invalid project name, quota or sharing request.</exception>
     /// <exception cref="NotFoundException">The project does not exist, or the call tries to unshare a resource that is not shared.</exception>
     /// <exception cref="ConflictException">The project already exists, or the change would affect existing API keys or shared resources.</exception>
     [Alias("ChangeProject")]

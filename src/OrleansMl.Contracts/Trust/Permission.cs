@@ -1,8 +1,7 @@
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
-/// The permissions that roles grant. Every HTTP route declares the permission that it requires, as does every grain method that clients may
-/// call.
+/// The permissions that roles grant. Every HTTP route and every client-facing grain method declares the permission that it requires.
 /// </summary>
 [Flags]
 public enum Permission

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Trust;
 [Alias("oml.ProjectChange")]
 public sealed record ProjectChange
 {
-    /// <summary>An idempotency key chosen by the caller. A repeated request with the same idempotency key has no further effect.</summary>
+    /// <summary>An idempotency key chosen by the caller. A repeated request with the same key has no further effect.</summary>
     [Id(0)]
     public required string CommandId { get; init; }
 

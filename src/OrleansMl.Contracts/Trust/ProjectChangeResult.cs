@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The result of a durable change to a project.</summary>
+/// <summary>The result of changing a project. The change has been stored durably.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ProjectChangeResult")]
 public sealed record ProjectChangeResult
@@ -10,7 +10,7 @@ public sealed record ProjectChangeResult
     public ProjectSnapshot? Project { get; init; }
 
     /// <summary>
-    /// The silos that did not confirm the change in time. A silo that missed the change applies it when the silo next reloads the API keys
+    /// The silos that did not confirm the change in time. A silo that missed the change applies it the next time it reloads the API keys
     /// and projects.
     /// </summary>
     [Id(1)]

@@ -1,7 +1,8 @@
 namespace OrleansMl.Contracts.Trust;
 
 /// <summary>
-/// A project, which owns resources and tasks by name prefix. For example, the project <c>risk</c> owns the model <c>risk.churn</c>.
+/// A project. It owns the resources and tasks whose names start with the project's name and a dot. For example, the project
+/// <c>risk</c> owns the model <c>risk.churn</c>.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ProjectSnapshot")]

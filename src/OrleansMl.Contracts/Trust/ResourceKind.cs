@@ -1,6 +1,9 @@
 namespace OrleansMl.Contracts.Trust;
 
-/// <summary>The kinds of resource that a project owns. Datasets, feature views, labelings, models and topics can be shared.</summary>
+/// <summary>
+/// The kinds of resource that a project owns. Datasets, feature views, labeling definitions, models and topics can be shared with
+/// other projects.
+/// </summary>
 public enum ResourceKind
 {
     /// <summary>A dataset with all its versions.</summary>

@@ -44,7 +44,7 @@ public sealed record WorkSnapshot
     [Id(7)]
     public WorkProgress? Progress { get; init; }
 
-    /// <summary>The task's result, as JSON whose format depends on the kind of task.</summary>
+    /// <summary>The task's result, as JSON. Its structure depends on the kind of task.</summary>
     [Id(8)]
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Result { get; init; }
@@ -94,7 +94,7 @@ public sealed record WorkSnapshot
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? FoundIn { get; init; }
 
-    /// <summary>The task's latest checkpoint, as JSON whose format depends on the kind of task. Null once the task has a result.</summary>
+    /// <summary>The task's latest checkpoint, as JSON. Its structure depends on the kind of task. Null once the task has a result.</summary>
     [JsonIgnore]
     public string? Checkpoint
     {
@@ -102,7 +102,7 @@ public sealed record WorkSnapshot
         init => Reached = value;
     }
 
-    /// <summary>The task's latest checkpoint, as JSON whose format depends on the kind of task. Null once the task has a result.</summary>
+    /// <summary>The task's latest checkpoint, as JSON. Its structure depends on the kind of task. Null once the task has a result.</summary>
     [Id(18)]
     [JsonConverter(typeof(RawJsonConverter))]
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -9,7 +9,7 @@ public sealed record LabelAgreement
     [Id(0)]
     public required int Rows { get; init; }
 
-    /// <summary>The number of rows to which people gave different labels.</summary>
+    /// <summary>The number of rows on which annotators disagree.</summary>
     [Id(1)]
     public required int Conflicts { get; init; }
 

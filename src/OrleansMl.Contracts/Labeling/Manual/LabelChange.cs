@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 [Alias("oml.LabelChange")]
 public sealed record LabelChange
 {
-    /// <summary>The ID of the row to change. If rows are identified by a single key column, the row's value in that column is also accepted.</summary>
+    /// <summary>The ID of the row to change. If rows are identified by a single key column, you can give the row's key instead.</summary>
     [Id(0)]
     public required string Row { get; init; }
 

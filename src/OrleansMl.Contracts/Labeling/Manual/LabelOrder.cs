@@ -6,8 +6,8 @@ namespace OrleansMl.Contracts.Labeling.Manual;
 public enum LabelOrder
 {
     /// <summary>
-    /// Offers rows by active learning. This order starts as <see cref="Diversity"/> and switches to <see cref="Uncertainty"/> once enough
-    /// rows are labeled. Rows on which the labeling functions disagree are mixed in.
+    /// Uses active learning to choose the next rows to label. It starts with the order <see cref="Diversity"/> and switches to
+    /// <see cref="Uncertainty"/> once enough rows are labeled. Rows on which the labeling functions disagree are mixed in.
     /// </summary>
     Active = 0,
 

@@ -44,7 +44,9 @@ public sealed record LabelProgress
     [Id(8)]
     public IReadOnlyList<LabelCount> Classes { get; init; } = [];
 
-    /// <summary>The number of labels that each person assigned, including final labels set as a reviewer. The most active person is listed first.</summary>
+    /// <summary>
+    /// The number of labels that each person assigned, whether as an annotator or as a reviewer. The most active person is listed first.
+    /// </summary>
     [Id(9)]
     public IReadOnlyList<LabelCount> Annotators { get; init; } = [];
 

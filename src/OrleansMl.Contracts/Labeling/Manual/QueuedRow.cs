@@ -33,13 +33,13 @@ public sealed record QueuedRow
     public string? Label { get; init; }
 
     /// <summary>
-    /// The class that a classifier predicts for a row under review, if that class differs from the row's label. The classifier is trained
-    /// without this row.
+    /// The class that a classifier predicts for a row under review. Set only if the prediction differs from the row's label. The
+    /// classifier is trained without this row.
     /// </summary>
     [Id(6)]
     public string? Suggested { get; init; }
 
-    /// <summary>The label that each annotator gave to a row that is offered for review.</summary>
+    /// <summary>The label that each annotator gave to the row. Provided when the row is offered for review.</summary>
     [Id(7)]
     public IReadOnlyList<AnnotatorLabel> Annotators { get; init; } = [];
 }

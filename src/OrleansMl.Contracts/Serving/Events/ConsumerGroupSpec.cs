@@ -16,8 +16,8 @@ public sealed record ConsumerGroupSpec
     public int MaxTries { get; init; } = 5;
 
     /// <summary>
-    /// The duration of a consumer's lease on its partitions in seconds, 1 to 3,600. A consumer loses its partitions if it neither
-    /// fetches nor acknowledges events for the duration of the lease. Default 30.
+    /// The duration of a consumer's lease on its partitions in seconds, 1 to 3,600. To keep its partitions, a consumer must fetch or
+    /// acknowledge events at least this often. Default 30.
     /// </summary>
     [Range(1, 3_600)]
     public double LeaseSeconds { get; init; } = 30;

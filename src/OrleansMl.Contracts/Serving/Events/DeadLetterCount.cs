@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>The number of dead letters that a command affected.</summary>
+/// <summary>The number of dead letters (failed events) that were retried or discarded.</summary>
 public sealed record DeadLetterCount
 {
     /// <summary>The number of dead letters.</summary>

@@ -13,8 +13,9 @@ public sealed record EventMapping
     public string Path { get; init; } = "";
 
     /// <summary>
-    /// Maps each model input to the path of its value, relative to <see cref="Path"/>. Leave the mapping empty if the JSON fields are
-    /// named like the model's inputs. The mapping applies only to the format <see cref="EventInputFormat.Instance"/>.
+    /// Where to find each model input in the event's JSON. Each entry is a path relative to <see cref="Path"/>. Leave the mapping empty
+    /// if the JSON fields are named like the model's inputs. The mapping applies only to the format
+    /// <see cref="EventInputFormat.Instance"/>.
     /// </summary>
     public IReadOnlyDictionary<string, string> Fields { get; init; } =
         new Dictionary<string, string>();

@@ -16,7 +16,7 @@ public sealed record EventMessage
     [Id(1)]
     public string? Key { get; init; }
 
-    /// <summary>The event type, a label that consumers can read, or an empty string if the event has no type.</summary>
+    /// <summary>A label that tells consumers what type of event this is. Empty if the event has no type.</summary>
     [Id(2)]
     public string Type { get; init; } = "";
 

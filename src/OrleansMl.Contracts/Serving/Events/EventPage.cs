@@ -7,7 +7,7 @@ public sealed record EventPage
     public required IReadOnlyList<EventRecord> Events { get; init; }
 
     /// <summary>
-    /// The value to pass as <c>from</c> to read the next page: a comma-separated list with the next position in each partition.
+    /// The value to pass as <c>from</c> to read the next page. It lists one position per partition, separated by commas.
     /// </summary>
     public required string Next { get; init; }
 }

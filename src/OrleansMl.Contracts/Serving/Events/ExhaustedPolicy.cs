@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Events;
 
-/// <summary>What a subscription does with an event that has failed the maximum number of attempts.</summary>
+/// <summary>What a subscription does with an event that still fails after the last allowed attempt.</summary>
 public enum ExhaustedPolicy
 {
     /// <summary>The event becomes a dead letter, and the subscription continues with the partition's next event.</summary>

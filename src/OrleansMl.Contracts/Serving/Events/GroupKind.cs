@@ -13,7 +13,8 @@ public enum GroupKind
     Bridge,
 
     /// <summary>
-    /// The cluster imports an external broker's messages into a topic. The group's position records how far it has read in the broker's stream.
+    /// The cluster imports an external broker's messages into a topic. The group's position records how far the cluster has read in the
+    /// broker's stream.
     /// </summary>
     Source,
 

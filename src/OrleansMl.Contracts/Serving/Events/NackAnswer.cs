@@ -10,7 +10,7 @@ public sealed record NackAnswer
     public required int Tries { get; init; }
 
     /// <summary>
-    /// Whether the failed event has become a dead letter, in which case the consumer group continues with the next event.
+    /// Whether the failed event has become a dead letter. If so, the consumer group continues with the next event.
     /// </summary>
     public required bool Dead { get; init; }
 }

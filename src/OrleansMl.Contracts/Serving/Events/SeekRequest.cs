@@ -4,8 +4,8 @@ namespace OrleansMl.Contracts.Serving.Events;
 public sealed record SeekRequest
 {
     /// <summary>
-    /// The position to move to: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or a comma-separated list with the next position in
-    /// each partition.
+    /// The position to move to: <c>earliest</c>, <c>latest</c>, a time (ISO 8601) or a comma-separated list with one position per
+    /// partition.
     /// </summary>
     public required string Position { get; init; }
 

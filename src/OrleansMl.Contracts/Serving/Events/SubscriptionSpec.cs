@@ -40,7 +40,7 @@ public sealed record SubscriptionSpec
     public int MaxTries { get; init; } = 5;
 
     /// <summary>
-    /// What the subscription does with an event that has failed the maximum number of attempts. Default
+    /// What the subscription does with an event that still fails after the last allowed attempt. Default
     /// <see cref="ExhaustedPolicy.DeadLetter"/>.
     /// </summary>
     public ExhaustedPolicy OnExhausted { get; init; } = ExhaustedPolicy.DeadLetter;

@@ -9,9 +9,9 @@ public sealed record TopicSpec
     public static TopicSpec Default { get; } = new();
 
     /// <summary>
-    /// The number of partitions, 1 to 64. Each partition keeps its events in order, and is read by one consumer of a group at a time.
-    /// The number of partitions cannot be changed later, because events with the same key must always go to the same partition.
-    /// Default 4.
+    /// The number of partitions, 1 to 64. Each partition keeps its events in order. Within a consumer group, only one consumer at a time
+    /// reads a partition. The number of partitions cannot be changed later, because events with the same key must always go to the same
+    /// partition. Default 4.
     /// </summary>
     [Range(1, 64)]
     public int Partitions { get; init; } = 4;
@@ -21,8 +21,8 @@ public sealed record TopicSpec
     public int MaxEventBytes { get; init; } = 256 * 1024;
 
     /// <summary>
-    /// The maximum number of unconsumed events per consumer group, 1 to 1,000,000,000. While any consumer group has the maximum
-    /// backlog, the topic rejects new events, and publishers must retry later. Default 1,000,000.
+    /// The maximum number of unconsumed events per consumer group, 1 to 1,000,000,000. While any consumer group is at this limit, the
+    /// topic rejects new events, and publishers must retry later. Default 1,000,000.
     /// </summary>
     [Range(1, 1_000_000_000)]
     public long MaxBacklog { get; init; } = 1_000_000;

@@ -11,7 +11,7 @@ public enum ExplanationMethod
     [JsonStringEnumMemberName("occlusion")]
     Occlusion = 0,
 
-    /// <summary>Shapley values estimated from sampled feature permutations: each feature's mean marginal contribution.</summary>
+    /// <summary>Estimates Shapley values by averaging each feature's marginal contribution over random orderings of the features.</summary>
     [JsonStringEnumMemberName("shapley-sampling")]
     ShapleySampling = 1,
 

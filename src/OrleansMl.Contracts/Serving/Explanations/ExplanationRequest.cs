@@ -1,12 +1,11 @@
 namespace OrleansMl.Contracts.Serving.Explanations;
 
 /// <summary>
-/// A request to explain the prediction for each input row, sent as <c>parameters.explain</c>. The response gains an output
-/// <c>explanation_INPUT</c> (FP32) that holds the contribution of each feature, tensor element or image patch.
+/// A request to explain the prediction for each input row, sent as <c>parameters.explain</c>. The response then includes an extra
+/// output <c>explanation_INPUT</c> (FP32) that holds the contribution of each feature, tensor element or image patch.
 /// <c>explanation_value</c> holds the model's prediction for the row, and <c>explanation_base</c> holds its prediction for the
 /// baseline input. <c>explanation_target</c> (INT64) says which element of the prediction was explained, such as a class index. For a
-/// classifier, the
-/// output <c>explained_class</c> (BYTES) holds the label of the explained class.
+/// classifier, the output <c>explained_class</c> (BYTES) holds the label of the explained class.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ExplanationRequest")]
@@ -31,7 +30,7 @@ public sealed record ExplanationRequest
     public ExplanationBaseline Baseline { get; init; }
 
     /// <summary>
-    /// The name of the model output to explain. Null selects the class probabilities if the model outputs them, and otherwise the
+    /// The name of the model output to explain. Null selects the class probabilities. For a model without probabilities, null selects the
     /// first numeric output.
     /// </summary>
     [Id(3)]
@@ -49,16 +48,16 @@ public sealed record ExplanationRequest
     public long Seed { get; init; } = 42;
 
     /// <summary>
-    /// The size of a patch, which is a group of adjacent input values that is masked as one feature. For images, the patch size is
-    /// the side length in pixels. For vectors, the patch size is the number of adjacent elements. By default, an image is divided
+    /// The size of a patch. A patch is a group of adjacent input values that the explanation treats as one feature. For images, the patch
+    /// size is the side length in pixels. For vectors, the patch size is the number of adjacent elements. By default, an image is divided
     /// into at most 7 × 7 patches, and each vector element is a separate feature.
     /// </summary>
     [Id(6)]
     public int? Patch { get; init; }
 
     /// <summary>
-    /// The label of the class to explain, as an alternative to the index in <see cref="Target"/>. Null selects the class that the
-    /// model predicts, taking its decision threshold into account. For a binary output, null selects the class <c>true</c>.
+    /// The label of the class to explain, as an alternative to the index in <see cref="Target"/>. Null selects the class that the model
+    /// predicts, taking its decision threshold into account. For a binary output, however, null selects the class <c>true</c>.
     /// </summary>
     [Id(7)]
     public string? Class { get; init; }

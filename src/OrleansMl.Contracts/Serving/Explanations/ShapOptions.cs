@@ -4,7 +4,7 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 public sealed record ShapOptions
 {
     /// <summary>
-    /// The name of the model output to explain. Null selects the class probabilities if the model outputs them, and otherwise the
+    /// The name of the model output to explain. Null selects the class probabilities. For a model without probabilities, null selects the
     /// first numeric output.
     /// </summary>
     public string? Output { get; init; }
@@ -16,8 +16,8 @@ public sealed record ShapOptions
     public string? Class { get; init; }
 
     /// <summary>
-    /// The number of feature permutations sampled per row, 1 to 10,000, used when the model's SHAP values cannot be computed exactly.
-    /// The default is 4.
+    /// The number of feature permutations sampled per row, 1 to 10,000. Sampling is used only when the model's SHAP values cannot be
+    /// computed exactly. The default is 4.
     /// </summary>
     public int Samples { get; init; } = 4;
 

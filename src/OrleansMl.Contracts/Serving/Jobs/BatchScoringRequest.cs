@@ -30,13 +30,14 @@ public sealed record BatchScoringRequest
     public string Prefix { get; init; } = "";
 
     /// <summary>
-    /// The dataset that receives the scored rows as a new version. If no output dataset is given, the job produces files to download.
+    /// The output dataset. The job stores the scored rows as a new version of this dataset. If no output dataset is given, the job
+    /// produces files to download.
     /// </summary>
     public string? Output { get; init; }
 
     /// <summary>
-    /// The number of rows between progress checkpoints, 1 to 1,000,000. If the chunk size is null, it is derived from the size of a
-    /// row and the number of rows.
+    /// The number of rows between progress checkpoints, 1 to 1,000,000. If null, OrleansMl chooses a value based on how many rows there
+    /// are and how large they are.
     /// </summary>
     public int? ChunkRows { get; init; }
 

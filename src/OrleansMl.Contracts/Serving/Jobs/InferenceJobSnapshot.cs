@@ -48,7 +48,7 @@ public sealed record InferenceJobSnapshot
     public IReadOnlyList<JobChunk> Chunks { get; init; } = [];
 
     /// <summary>
-    /// The artifact that holds the model's response, for a job that scores a stored inference request instead of a dataset.
+    /// The artifact that holds the model's response. Used when the job scores a stored inference request instead of a dataset.
     /// </summary>
     [Id(9)]
     public ArtifactId? Result { get; init; }

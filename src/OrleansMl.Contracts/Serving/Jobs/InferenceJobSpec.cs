@@ -15,7 +15,7 @@ public sealed record InferenceJobSpec
     [Id(0)]
     public required ModelVersionId Model { get; init; }
 
-    /// <summary>The artifact that holds the input tensors, for a job that scores a stored inference request instead of a dataset.</summary>
+    /// <summary>The artifact that holds the input tensors. Used when the job scores a stored inference request instead of a dataset.</summary>
     [Id(1)]
     public ArtifactId? Request { get; init; }
 
@@ -36,7 +36,8 @@ public sealed record InferenceJobSpec
     public string Prefix { get; init; } = "";
 
     /// <summary>
-    /// The dataset that receives the scored rows as a new version. If no output dataset is given, the job produces files to download.
+    /// The output dataset. The job stores the scored rows as a new version of this dataset. If no output dataset is given, the job
+    /// produces files to download.
     /// </summary>
     [Id(6)]
     public string? Output { get; init; }
@@ -61,8 +62,8 @@ public sealed record InferenceJobSpec
     public string SubmittedBy { get; init; } = "";
 
     /// <summary>
-    /// The feature views and dataset versions that supply the job's features, identified as in the lineage graph. The list is null if the model
-    /// uses no feature view.
+    /// The feature views and dataset versions that supply the job's features. Each is given by its ID in the lineage graph. The list is
+    /// null if the model uses no feature view.
     /// </summary>
     [Id(11)]
     public IReadOnlyList<string>? FeatureSources { get; init; }

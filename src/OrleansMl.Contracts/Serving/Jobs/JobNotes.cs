@@ -8,7 +8,8 @@ namespace OrleansMl.Contracts.Serving.Jobs;
 public sealed record JobNotes
 {
     /// <summary>
-    /// The maximum length of the lists of unscored rows and unseen categories. Items beyond this limit are counted but not listed.
+    /// The notes list at most this many unscored rows, and at most this many unseen categories. Items beyond this limit are counted but
+    /// not listed.
     /// </summary>
     public const int MaxNamed = 20;
 
@@ -20,11 +21,11 @@ public sealed record JobNotes
     [Id(1)]
     public IReadOnlyList<UnansweredRow> Unanswered { get; init; } = [];
 
-    /// <summary>The number of values in the scored rows that belong to a category not seen in training.</summary>
+    /// <summary>How many times the job encountered a category that was not seen in training.</summary>
     [Id(2)]
     public long UnseenValues { get; init; }
 
-    /// <summary>The first <see cref="MaxNamed"/> distinct categories that were not seen in training.</summary>
+    /// <summary>The categories that were not seen in training. The length of the list is limited by <see cref="MaxNamed"/>.</summary>
     [Id(3)]
     public IReadOnlyList<UnseenCategory> Unseen { get; init; } = [];
 

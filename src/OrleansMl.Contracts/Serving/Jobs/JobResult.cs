@@ -13,7 +13,7 @@ public sealed record JobResult
     public required int Attempt { get; init; }
 
     /// <summary>
-    /// The artifact that holds the model's response, for a job that scores a stored inference request instead of a dataset.
+    /// The artifact that holds the model's response. Used when the job scores a stored inference request instead of a dataset.
     /// </summary>
     [Id(1)]
     public ArtifactId? Result { get; init; }

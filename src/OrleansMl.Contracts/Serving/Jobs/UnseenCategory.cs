@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Jobs;
 
-/// <summary>A category in a job's rows that was not seen in training.</summary>
+/// <summary>A category that occurs in the scored rows but was not seen in training.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.UnseenCategory")]
 public sealed record UnseenCategory

@@ -4,9 +4,9 @@ namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>
 /// Manages the cluster-wide rate limits and quotas of one API key, one token-authenticated caller or one model. The grain's key has
-/// the form <c>key/4f7k2m9x</c> for an API key and <c>model/fashion</c> for a model. For a token-authenticated caller, the grain's
-/// key is a prefix such as <c>token/corp/</c> followed by a digest of the token's subject. The grain stores the usage counts and
-/// divides each limit among the silos, which enforce their shares locally.
+/// the form <c>key/4f7k2m9x</c> for an API key and <c>model/fashion</c> for a model. For a token-authenticated caller, it is a hash
+/// of the token's subject, with a prefix such as <c>token/corp/</c>. The grain stores the usage counts and divides each limit among
+/// the silos, which enforce their shares locally.
 /// </summary>
 [Alias("oml.ILimitGrain")]
 [ClientAccess(Permission.None)]

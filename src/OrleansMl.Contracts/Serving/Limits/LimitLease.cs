@@ -14,8 +14,8 @@ public sealed record LimitLease
     public double Share { get; init; }
 
     /// <summary>
-    /// How long the rate limit went unused across the cluster, in seconds. Set only in the first lease after an idle period. The silo
-    /// refills its token buckets by the amount that would have accumulated in that time.
+    /// How long the rate limit went unused across the cluster, in seconds. Set only in the first lease after an idle period. The silo's
+    /// rate limiter uses this idle time to refill its burst allowance.
     /// </summary>
     [Id(2)]
     public double IdleSeconds { get; init; }

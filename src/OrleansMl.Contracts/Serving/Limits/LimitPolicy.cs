@@ -3,9 +3,10 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Limits;
 
 /// <summary>
-/// The cluster-wide rate limits and quotas of an API key, or of a model across all its callers. A limit that is omitted is not
-/// enforced. Usage is counted even if the policy sets no limits. Row limits count the rows in each request, so a batch of 32 counts
-/// as 32. If the model has no batch dimension, each request counts as one row. Byte limits count the size of the request body.
+/// The cluster-wide rate limits and quotas of an API key or a model. A model's limits apply to all its callers combined. A limit that
+/// is omitted is not enforced. Usage is counted even if the policy sets no limits. Row limits count the rows in each request, so a
+/// batch of 32 counts as 32. If the model has no batch dimension, each request counts as one row. Byte limits count the size of the
+/// request body.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.LimitPolicy")]

@@ -9,7 +9,7 @@ public sealed record LimitRenewal
     [Id(0)]
     public required string Instance { get; init; }
 
-    /// <summary>The number of the silo's current lease, or 0 if the silo has no lease.</summary>
+    /// <summary>The number that identifies the silo's current lease, or 0 if the silo has no lease.</summary>
     [Id(1)]
     public long Held { get; init; }
 

@@ -37,11 +37,11 @@ public sealed record UsageReport
     [Id(7)]
     public long WantedRows { get; init; }
 
-    /// <summary>The minimum request quota that the silo needs to admit a waiting caller.</summary>
+    /// <summary>How much request quota the silo must get before it can serve a caller who is waiting.</summary>
     [Id(8)]
     public long NeededRequests { get; init; }
 
-    /// <summary>The minimum row quota that the silo needs to admit a waiting caller.</summary>
+    /// <summary>How much row quota the silo must get before it can serve a caller who is waiting.</summary>
     [Id(9)]
     public long NeededRows { get; init; }
 }

@@ -32,7 +32,10 @@ public sealed record UsageResponse
     /// <summary>The number of rows that silos have reserved from the quota but not yet reported as used.</summary>
     public long ReservedRows { get; init; }
 
-    /// <summary>The amount of each quota that is neither used nor reserved by a silo. A quota that is null is unlimited.</summary>
+    /// <summary>
+    /// How much of each quota is left, after subtracting what has been used and what silos have reserved. A quota that is null is
+    /// unlimited.
+    /// </summary>
     public required RemainingQuota Remaining { get; init; }
 
     /// <summary>Converts from the equivalent type that earlier releases used.</summary>

@@ -19,8 +19,8 @@ public sealed record BatchScheduleSpec
     public string TimeZone { get; init; } = "UTC";
 
     /// <summary>
-    /// The scoring request that the schedule submits. The model and dataset names in the request are resolved to versions each time
-    /// the schedule fires.
+    /// The scoring request that the schedule submits. Each time the schedule fires, it looks up which model version and dataset version
+    /// to use.
     /// </summary>
     [Id(2)]
     public required BatchAsk Batch { get; init; }
@@ -32,8 +32,8 @@ public sealed record BatchScheduleSpec
     public OverlapPolicy Overlap { get; init; }
 
     /// <summary>
-    /// What happens when the schedule has missed one or more scheduled times. By default, the schedule submits a job only for the
-    /// most recent missed time.
+    /// What happens to jobs that did not start on time, for example during an outage. By default, only the most recent of the missed jobs
+    /// is submitted.
     /// </summary>
     [Id(4)]
     public MisfirePolicy Misfire { get; init; }
@@ -45,9 +45,8 @@ public sealed record BatchScheduleSpec
     public TimeSpan MisfireAfter { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The maximum delay added to each scheduled time. The actual jitter is derived from a hash of the schedule's name and the
-    /// scheduled time. The maximum jitter must be between 0 and 1 hour, and less than the shortest interval between scheduled times.
-    /// Default 0.
+    /// The maximum random delay before each job starts, from 0 to 1 hour. It must be less than the schedule's shortest interval between
+    /// jobs. Each delay is reproducible, because it is computed from the schedule's name and the job's due time. Default 0.
     /// </summary>
     [Id(6)]
     public TimeSpan Jitter { get; init; }

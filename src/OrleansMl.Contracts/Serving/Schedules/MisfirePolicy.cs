@@ -1,17 +1,17 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What a schedule does after it has missed one or more scheduled times.</summary>
+/// <summary>What a schedule does about jobs that did not start on time, for example during an outage.</summary>
 public enum MisfirePolicy
 {
-    /// <summary>The schedule submits a job only for the latest missed time.</summary>
+    /// <summary>The schedule submits only the most recent of the jobs that it missed.</summary>
     FireOnce = 0,
 
-    /// <summary>The schedule submits no job for a missed time.</summary>
+    /// <summary>The schedule skips all jobs that it missed.</summary>
     Skip = 1,
 
     /// <summary>
-    /// The schedule catches up in order, submitting every job that is at most <see cref="BatchScheduleSpec.MisfireAfter"/> late. If all
-    /// missed jobs are older than that, only the most recent one is submitted.
+    /// The schedule submits its overdue jobs in order, as long as they are within the grace period
+    /// (<see cref="BatchScheduleSpec.MisfireAfter"/>). If all missed jobs are older than that, only the most recent one is submitted.
     /// </summary>
     FireAll = 2,
 }

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Schedules;
 
-/// <summary>What a schedule does when it fires while its previous job has not ended.</summary>
+/// <summary>What a schedule does if a job is due before the previous one has ended.</summary>
 public enum OverlapPolicy
 {
     /// <summary>The schedule skips the new job.</summary>

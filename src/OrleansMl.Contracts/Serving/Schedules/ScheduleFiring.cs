@@ -11,7 +11,7 @@ namespace OrleansMl.Contracts.Serving.Schedules;
 public sealed record ScheduleFiring
 {
     /// <summary>
-    /// The scheduled time, without jitter. For an entry that covers several missed times, <c>Due</c> is the first missed time.
+    /// When the job was due, without jitter. If the entry covers several missed jobs, this is when the first one was due.
     /// </summary>
     [Id(0)]
     public required DateTimeOffset Due { get; init; }
@@ -32,13 +32,13 @@ public sealed record ScheduleFiring
     public string? Job { get; init; }
 
     /// <summary>
-    /// The number of scheduled times that this history entry covers. The count is normally 1, but consecutive missed times share one
-    /// entry. Counting stops at 10,000.
+    /// The number of scheduled job starts that this history entry covers, normally 1. If several starts in a row were missed, they share
+    /// one entry. Counting stops at 10,000.
     /// </summary>
     [Id(4)]
     public int Count { get; init; } = 1;
 
-    /// <summary>The last scheduled time in a series of missed times, or null if the entry covers only one scheduled time.</summary>
+    /// <summary>If this entry covers several missed job starts, the time at which the last one was due. Otherwise null.</summary>
     [Id(5)]
     public DateTimeOffset? Last { get; init; }
 

@@ -9,7 +9,7 @@ public sealed record ArmTally
     [Id(0)]
     public required int Version { get; init; }
 
-    /// <summary>The number of successful and failed requests, excluding those with invalid input and those cancelled by the caller.</summary>
+    /// <summary>The number of successful and failed requests. A request is not counted if its input was invalid or the caller cancelled it.</summary>
     [Id(1)]
     public long Requests { get; init; }
 
@@ -26,8 +26,8 @@ public sealed record ArmTally
     public double SquaredSeconds { get; init; }
 
     /// <summary>
-    /// The latency histogram of successful requests. Histogram bucket i covers latencies from 2^(i/4) to 2^((i+1)/4) microseconds,
-    /// except that the first and last buckets are open-ended. The histogram is empty if there are no requests.
+    /// The latency histogram of successful requests. Histogram bucket i covers latencies from 2^(i/4) to 2^((i+1)/4) microseconds. The
+    /// first and last buckets are open-ended. The histogram is empty if there are no requests.
     /// </summary>
     [Id(5)]
     public IReadOnlyList<long> Latencies { get; init; } = [];

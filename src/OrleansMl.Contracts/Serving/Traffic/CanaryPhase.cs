@@ -20,8 +20,8 @@ public enum CanaryPhase
     Promoted = 3,
 
     /// <summary>
-    /// The new version breached a threshold after its promotion, so the alias (such as <c>champion</c>) is about to move back to the
-    /// old version.
+    /// The new version was promoted, but then breached one of the canary's thresholds. The alias (such as <c>champion</c>) is about to
+    /// move back to the old version.
     /// </summary>
     RollingBack = 4,
 

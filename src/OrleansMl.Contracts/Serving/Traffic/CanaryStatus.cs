@@ -23,7 +23,7 @@ public sealed record CanaryStatus
     [Id(3)]
     public required int Step { get; init; }
 
-    /// <summary>The new version's current fraction of requests, 0 to 1.</summary>
+    /// <summary>The fraction of requests that the new version currently receives, 0 to 1.</summary>
     [Id(4)]
     public required double Share { get; init; }
 

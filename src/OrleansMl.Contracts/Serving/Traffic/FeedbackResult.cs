@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
-/// <summary>The result of reporting the outcomes of predictions, returned after all changes are stored durably.</summary>
+/// <summary>The response to a request that reports prediction outcomes. It is returned after all changes are stored durably.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.FeedbackResult")]
 public sealed record FeedbackResult
@@ -13,7 +13,9 @@ public sealed record FeedbackResult
     [Id(1)]
     public int Repeated { get; init; }
 
-    /// <summary>The number of outcomes rejected because their predictions are older than the feedback window.</summary>
+    /// <summary>
+    /// The number of outcomes rejected because they were reported too long after the prediction (see <c>feedbackWindowSeconds</c>).
+    /// </summary>
     [Id(2)]
     public int Late { get; init; }
 

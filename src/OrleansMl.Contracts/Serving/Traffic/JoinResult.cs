@@ -1,15 +1,15 @@
 namespace OrleansMl.Contracts.Serving.Traffic;
 
 /// <summary>
-/// The result of joining reported ground truth (labels and numbers) with predictions, returned after all changes are stored durably.
+/// The result of joining reported ground truth with stored predictions. It is returned after all changes are stored durably.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.JoinResult")]
 public sealed record JoinResult
 {
     /// <summary>
-    /// The number of outcomes joined with their predictions. The count includes outcomes that will be joined a few seconds later,
-    /// once their predictions have been stored.
+    /// The number of outcomes joined with their predictions. An outcome can arrive just before its prediction is stored. It is then
+    /// counted here, and joined a few seconds later.
     /// </summary>
     [Id(0)]
     public int Joined { get; init; }
@@ -22,8 +22,8 @@ public sealed record JoinResult
     public int Repeated { get; init; }
 
     /// <summary>
-    /// The number of outcomes for which no stored prediction was found. A prediction is missing if it was not sampled, has been
-    /// deleted or was made while quality monitoring was off.
+    /// The number of outcomes for which no stored prediction was found. The prediction may have been left out of the stored sample,
+    /// deleted, or made while quality monitoring was off.
     /// </summary>
     [Id(2)]
     public int Unknown { get; init; }

@@ -45,20 +45,20 @@ public sealed record MetricComparison
     [Id(9)]
     public required double Statistic { get; init; }
 
-    /// <summary>The two-sided p-value, valid only for a single test at a sample size fixed in advance.</summary>
+    /// <summary>The two-sided p-value. It is valid only if you choose the sample size in advance and check the result once.</summary>
     [Id(10)]
     public required double PValue { get; init; }
 
     /// <summary>
-    /// The p-value of the mixture sequential probability ratio test (mSPRT), which stays valid however often you check it and
-    /// whenever you stop the experiment.
+    /// The p-value of the mixture sequential probability ratio test (mSPRT). This p-value stays valid even if you check it repeatedly or
+    /// stop the experiment early.
     /// </summary>
     [Id(11)]
     public required double AlwaysValidPValue { get; init; }
 
     /// <summary>
-    /// Whether the difference is statistically significant, meaning that <see cref="AlwaysValidPValue"/> is less than 1 minus the
-    /// confidence level.
+    /// Whether the difference is statistically significant at the requested confidence level. At 0.95, for example,
+    /// <see cref="AlwaysValidPValue"/> must be below 0.05.
     /// </summary>
     [Id(12)]
     public required bool Significant { get; init; }

@@ -17,8 +17,8 @@ public sealed record OutcomeReport
     public PredictionId? Prediction { get; init; }
 
     /// <summary>
-    /// The version that made the prediction, if the prediction ID is unknown. An outcome without a prediction ID counts towards the
-    /// model's current traffic experiment.
+    /// The version that made the prediction. Set it if you do not know the prediction ID. An outcome without a prediction ID counts
+    /// towards the model's current traffic experiment.
     /// </summary>
     [Id(2)]
     public int? Version { get; init; }
@@ -37,12 +37,13 @@ public sealed record OutcomeReport
     [Id(4)]
     public string? Label { get; init; }
 
-    /// <summary>The ground-truth number, as an alternative to <see cref="Label"/>.</summary>
+    /// <summary>The ground truth for a numeric prediction. For a class, use <see cref="Label"/>.</summary>
     [Id(5)]
     public double? Actual { get; init; }
 
     /// <summary>
-    /// Which row of the prediction request the ground truth (<see cref="Label"/> or <see cref="Actual"/>) belongs to, counted from 0.
+    /// The index of a row in the prediction request, counted from 0. <see cref="Label"/> or <see cref="Actual"/> is the ground truth for
+    /// that row.
     /// </summary>
     [Id(6)]
     public int Row { get; init; }

@@ -13,7 +13,7 @@ public sealed record OutcomeTally
     [Id(1)]
     public long Count { get; init; }
 
-    /// <summary>The sum of the outcomes, which for binary outcomes is the number of successes.</summary>
+    /// <summary>The sum of the outcomes. For binary outcomes, this is the number of successes.</summary>
     [Id(2)]
     public double Sum { get; init; }
 

@@ -21,17 +21,18 @@ public sealed record ShadowStatistics
     public long Dropped { get; init; }
 
     /// <summary>
-    /// The number of compared requests for which the live and shadow outputs differ in name, type or shape. The values of mismatched
-    /// outputs are not compared.
+    /// The number of requests for which the live and shadow outputs differ in name, type or shape. The values of mismatched outputs are
+    /// not compared.
     /// </summary>
     public long Mismatched { get; init; }
 
     /// <summary>
-    /// The number of rows whose predicted classes were compared. A row counts if its output has a label or at least two class scores.
+    /// The number of rows whose predicted classes were compared. Classes can be compared only if the model outputs a label or at least
+    /// two class scores.
     /// </summary>
     public long Rows { get; init; }
 
-    /// <summary>The number of classification rows for which the live version and the shadow version predict the same class.</summary>
+    /// <summary>For a classifier, the number of rows for which the live version and the shadow version predict the same class.</summary>
     public long AgreeingRows { get; init; }
 
     /// <summary>The number of numeric output values compared between the live version and the shadow version.</summary>
@@ -40,13 +41,18 @@ public sealed record ShadowStatistics
     /// <summary>The sum of the absolute differences between the numeric outputs of the live version and the shadow version.</summary>
     public double Distance { get; init; }
 
-    /// <summary>The largest absolute difference between a numeric output of the live version and of the shadow version.</summary>
+    /// <summary>The largest absolute difference between the numeric outputs of the live version and the shadow version.</summary>
     public double LargestDistance { get; init; }
 
-    /// <summary>The total latency of the compared requests as seen by callers, in seconds.</summary>
+    /// <summary>
+    /// The latency that callers experienced, in seconds, summed over the requests that both the live and the shadow version served.
+    /// </summary>
     public double Seconds { get; init; }
 
-    /// <summary>The total latency of the compared requests on the shadow version, excluding queue time, in seconds.</summary>
+    /// <summary>
+    /// The shadow version's latency in seconds, summed over the requests that both the live and the shadow version served. Queue time is
+    /// excluded.
+    /// </summary>
     public double ShadowSeconds { get; init; }
 
     /// <summary>Converts from the equivalent type that earlier releases used.</summary>

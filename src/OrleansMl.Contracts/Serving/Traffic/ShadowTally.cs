@@ -29,19 +29,20 @@ public sealed record ShadowTally
     public long Dropped { get; init; }
 
     /// <summary>
-    /// The number of compared requests for which the live and shadow outputs differ in name, type or shape. The values of mismatched
-    /// outputs are not compared.
+    /// The number of requests for which the live and shadow outputs differ in name, type or shape. The values of mismatched outputs are
+    /// not compared.
     /// </summary>
     [Id(5)]
     public long Mismatched { get; init; }
 
     /// <summary>
-    /// The number of rows whose predicted classes were compared. A row counts if its output has a label or at least two class scores.
+    /// The number of rows whose predicted classes were compared. Classes can be compared only if the model outputs a label or at least
+    /// two class scores.
     /// </summary>
     [Id(6)]
     public long Rows { get; init; }
 
-    /// <summary>The number of classification rows for which the live version and the shadow version predict the same class.</summary>
+    /// <summary>For a classifier, the number of rows for which the live version and the shadow version predict the same class.</summary>
     [Id(7)]
     public long AgreeingRows { get; init; }
 
@@ -53,15 +54,20 @@ public sealed record ShadowTally
     [Id(9)]
     public double Distance { get; init; }
 
-    /// <summary>The largest absolute difference between a numeric output of the live version and of the shadow version.</summary>
+    /// <summary>The largest absolute difference between the numeric outputs of the live version and the shadow version.</summary>
     [Id(10)]
     public double LargestDistance { get; init; }
 
-    /// <summary>The total latency of the compared requests as seen by callers, in seconds.</summary>
+    /// <summary>
+    /// The latency that callers experienced, in seconds, summed over the requests that both the live and the shadow version served.
+    /// </summary>
     [Id(11)]
     public double Seconds { get; init; }
 
-    /// <summary>The total latency of the compared requests on the shadow version, excluding queue time, in seconds.</summary>
+    /// <summary>
+    /// The shadow version's latency in seconds, summed over the requests that both the live and the shadow version served. Queue time is
+    /// excluded.
+    /// </summary>
     [Id(12)]
     public double ShadowSeconds { get; init; }
 }

@@ -21,7 +21,7 @@ public sealed record TrafficPolicy
     /// The aliases that this policy also applies to. A request for one of them is routed as if it specified no version. A request for a version
     /// number, for <c>latest</c> or for an unlisted alias always bypasses the traffic policy.
     /// </summary>
-    /// <value>The default is none; at most 64.</value>
+    /// <value>The default is none. List at most 64 aliases.</value>
     [Id(1)]
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
@@ -48,7 +48,7 @@ public sealed record TrafficPolicy
     /// How long callers have to report the outcome of a prediction, in seconds. Later outcomes are rejected. Outcome IDs are
     /// retained for the length of the feedback window, so that duplicates can be detected.
     /// </summary>
-    /// <value>The default is 604,800, a week; from 1 to 31,536,000.</value>
+    /// <value>The default is 604,800, a week. Must be from 1 to 31,536,000.</value>
     [Id(6)]
     [Range(1, 31_536_000)]
     public double FeedbackWindowSeconds { get; init; } = 604_800;

@@ -10,20 +10,20 @@ public sealed record TrafficReport
     public required string Source { get; init; }
 
     /// <summary>
-    /// The report's sequence number, counted from 1 for each reporting process and model. A report with a sequence number that was
-    /// already received is ignored.
+    /// The report's sequence number. Each process numbers its reports from 1, separately for each model. A report with a sequence number
+    /// that was already received is ignored.
     /// </summary>
     [Id(1)]
     public required long Sequence { get; init; }
 
     /// <summary>
-    /// The traffic experiment that the counters belong to. Experiment numbers match the revisions of the serving policy: if revision 5
-    /// starts an experiment, it is experiment 5.
+    /// The traffic experiment that the counters belong to. For example, experiment 5 is the one that started with revision 5 of the
+    /// serving policy.
     /// </summary>
     [Id(2)]
     public required long Experiment { get; init; }
 
-    /// <summary>The canary step during which the requests were counted, or 0 if there is no canary.</summary>
+    /// <summary>The step of the canary rollout that this report covers, or 0 if there is no canary.</summary>
     [Id(3)]
     public int Step { get; init; }
 

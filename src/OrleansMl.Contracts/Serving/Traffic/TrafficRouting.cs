@@ -6,7 +6,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 public sealed record TrafficRouting
 {
     /// <summary>
-    /// The traffic experiment. Experiment numbers match the revisions of the serving policy: if revision 5 starts an experiment, it is experiment 5.
+    /// The traffic experiment's number. For example, experiment 5 is the one that started with revision 5 of the serving policy.
     /// </summary>
     [Id(0)]
     public required long Experiment { get; init; }

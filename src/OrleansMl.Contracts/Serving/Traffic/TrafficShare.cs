@@ -7,7 +7,7 @@ namespace OrleansMl.Contracts.Serving.Traffic;
 [Alias("oml.TrafficShare")]
 public sealed record TrafficShare
 {
-    /// <summary>The version that receives the share, given as a version number, an alias or <c>latest</c>.</summary>
+    /// <summary>The version that receives this share of the traffic, given as a version number, an alias or <c>latest</c>.</summary>
     [Id(0)]
     public required string Version { get; init; }
 

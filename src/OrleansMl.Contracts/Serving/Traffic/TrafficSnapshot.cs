@@ -13,8 +13,8 @@ public sealed record TrafficSnapshot
     public required string Model { get; init; }
 
     /// <summary>
-    /// The number of the current traffic experiment, or 0 if the model has never had an experiment. Experiment numbers match the
-    /// revisions of the serving policy: if revision 5 starts an experiment, it is experiment 5.
+    /// The number of the current traffic experiment, or 0 if the model has never had an experiment. For example, experiment 5 is the one
+    /// that started with revision 5 of the serving policy.
     /// </summary>
     [Id(1)]
     public required long Experiment { get; init; }

@@ -16,8 +16,8 @@ public sealed record AlertRule
     public required WatchMeasure Measure { get; init; }
 
     /// <summary>
-    /// The model input or output to measure. If the feature is null, the rule measures every input and output to which the metric
-    /// applies, and raises a separate alert for each. Omit the feature for a metric that describes the whole model, such as accuracy.
+    /// The model input or output to measure. If null, the rule checks all inputs and outputs that support the metric. Each can raise its
+    /// own alert. Leave this property null for a metric that describes the whole model, such as accuracy.
     /// </summary>
     [Id(2)]
     public string? Feature { get; init; }
@@ -31,8 +31,8 @@ public sealed record AlertRule
     public double? Below { get; init; }
 
     /// <summary>
-    /// How many time windows each measurement covers, counting back from the last completed window. The range is from 1 to the monitoring policy's
-    /// <c>keptWindows</c>.
+    /// The number of time windows over which the alert's metric is computed. With 3, it covers the last three completed windows. The
+    /// range is from 1 to the monitoring policy's <c>keptWindows</c>.
     /// </summary>
     /// <value>The default is 1.</value>
     [Id(5)]

@@ -37,7 +37,7 @@ public sealed record FeatureReport
     [Id(7)]
     public double? Maximum { get; init; }
 
-    /// <summary>The drift metrics by name. The dictionary is empty if there is no reference data or no live value.</summary>
+    /// <summary>The drift metrics by name. The dictionary is empty if there is no reference data or no live data to compare.</summary>
     [Id(8)]
     public IReadOnlyDictionary<WatchMeasure, double> Measures { get; init; } =
         new Dictionary<WatchMeasure, double>();

@@ -1,13 +1,13 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>A histogram bin or category, with the fractions of live values and of reference values that fall into it.</summary>
+/// <summary>A histogram bin or category, with its relative frequency in the live data and in the reference data.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.HistogramBin")]
 public sealed record HistogramBin
 {
     /// <summary>
-    /// The bin's label. A categorical bin is labelled with its category, <c>(other)</c> or <c>(unseen)</c>. A numeric bin is labelled
-    /// with an interval such as <c>(0.5, 1.25]</c>.
+    /// The bin's label. A categorical bin is labelled with its category's name, or with one of the special labels <c>(other)</c> and
+    /// <c>(unseen)</c>. A numeric bin is labelled with an interval such as <c>(0.5, 1.25]</c>.
     /// </summary>
     [Id(0)]
     public required string Label { get; init; }

@@ -17,8 +17,8 @@ public interface IModelWatchGrain : IGrainWithStringKey
     Task<WatchReceipt> ReportAsync(WatchReport report, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Notifies the grain that reported ground truth has been joined with stored predictions. Quality alerts are checked when the
-    /// current time window closes.
+    /// Notifies the grain that new ground truth is available for stored predictions. Quality alerts are checked when the current time
+    /// window closes.
     /// </summary>
     [AlwaysInterleave]
     [Alias("Outcomes")]

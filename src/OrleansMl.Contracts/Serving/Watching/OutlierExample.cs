@@ -27,7 +27,8 @@ public sealed record OutlierExample
 
     /// <summary>
     /// The value's robust z-score relative to the reference data, or null for an unseen category or a missing value. For an
-    /// out-of-distribution row, the score is the row's distance from the reference data divided by the distance threshold.
+    /// out-of-distribution row, the score is instead its distance from the reference data. A score of 2 then means twice the detection
+    /// threshold.
     /// </summary>
     [Id(5)]
     public double? Score { get; init; }

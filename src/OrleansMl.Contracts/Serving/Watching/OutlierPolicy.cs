@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// The settings for detecting outlier rows in live requests. A row is an outlier if a value's robust z-score exceeds the threshold,
-/// or if the row has a category that the reference data lacks. A missing value also makes a row an outlier if the reference data has
-/// no missing values for that input.
+/// The settings for detecting outlier rows in live requests. A row is an outlier if any of its values is unusual. A number is unusual
+/// if its robust z-score exceeds the threshold. A category is unusual if it does not occur in the reference data. A missing value is
+/// unusual if that input always has a value in the reference data.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.OutlierPolicy")]
@@ -20,12 +20,12 @@ public sealed record OutlierPolicy
     [Range(0, double.PositiveInfinity, Above = true)]
     public double Threshold { get; init; } = 8;
 
-    /// <summary>Whether a category that is not in the reference data makes a row an outlier.</summary>
+    /// <summary>Whether to flag a row as an outlier if it has a category that never occurs in the reference data.</summary>
     /// <value>The default is true.</value>
     [Id(1)]
     public bool UnseenCategories { get; init; } = true;
 
-    /// <summary>The number of most recent outliers to keep as examples for each model version, 0 to 100.</summary>
+    /// <summary>How many outliers to keep as examples for each model version, 0 to 100. The most recent ones are kept.</summary>
     /// <value>The default is 20.</value>
     [Id(2)]
     [Range(0, 100)]

@@ -14,7 +14,8 @@ public sealed record PayloadPolicy
     public double Sample { get; init; } = 0.01;
 
     /// <summary>
-    /// The name of the dataset that receives the logged requests. Null selects the model's name followed by <c>-payloads</c>.
+    /// The name of the dataset that receives the logged requests. If null, the dataset is named after the model, as in
+    /// <c>churn-payloads</c>.
     /// </summary>
     [Id(1)]
     public string? Dataset { get; init; }
@@ -45,8 +46,8 @@ public sealed record PayloadPolicy
     public int FlushSeconds { get; init; } = 300;
 
     /// <summary>
-    /// The maximum size of the buffered tensors per silo, 64 KiB to 1 GiB. While the log buffer is full, requests are still served
-    /// but are not logged, and their payloads are counted as dropped.
+    /// The size limit of each silo's buffer for logged payloads, 64 KiB to 1 GiB. While the buffer is full, requests are served but not
+    /// logged. Their payloads are counted as dropped.
     /// </summary>
     /// <value>The default is 32 MiB.</value>
     [Id(6)]
@@ -54,8 +55,8 @@ public sealed record PayloadPolicy
     public long MaxBufferedBytes { get; init; } = 32L << 20;
 
     /// <summary>
-    /// The maximum number of rows in the dataset, 1 to 100,000,000. When the dataset reaches its row limit, the next dataset version
-    /// keeps only the newest shard.
+    /// The maximum number of rows in the dataset, 1 to 100,000,000. When the dataset reaches its row limit, its next version starts over
+    /// with only the newest shard of rows.
     /// </summary>
     /// <value>The default is 1,000,000.</value>
     [Id(7)]
@@ -63,8 +64,8 @@ public sealed record PayloadPolicy
     public long MaxRows { get; init; } = 1_000_000;
 
     /// <summary>
-    /// The number of latest dataset versions to retain, 2 to 500. Older dataset versions are also retained if a run or model depends
-    /// on them.
+    /// How many of the dataset's most recent versions to retain, 2 to 500. Older dataset versions are also retained if a run or model
+    /// depends on them.
     /// </summary>
     /// <value>The default is 50.</value>
     [Id(8)]

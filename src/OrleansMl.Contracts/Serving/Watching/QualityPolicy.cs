@@ -3,18 +3,17 @@ using OrleansMl.Contracts.Documents;
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// The settings for monitoring prediction quality against ground truth. The server stores the predictions that the traffic policy
-/// routes. When you report the ground truth (<c>POST …/feedback</c>), it is joined with the stored prediction. Quality monitoring
-/// requires the
-/// serving policy's <c>traffic</c> section, because only predictions routed by a traffic policy have IDs.
+/// The settings for monitoring prediction quality against ground truth. The server stores predictions under their IDs. When you
+/// report the ground truth (<c>POST …/feedback</c>), it is joined with the stored prediction. Quality monitoring requires the serving
+/// policy's <c>traffic</c> section. Without that section, predictions get no IDs.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityPolicy")]
 public sealed record QualityPolicy
 {
     /// <summary>
-    /// The fraction of predictions that is stored, above 0 and at most 1. Predictions are sampled by a hash of their ID. An outcome
-    /// reported for a prediction that was not stored cannot be joined and is counted as unknown.
+    /// The fraction of predictions that is stored, above 0 and at most 1. Predictions are sampled by a hash of their ID. If you report an
+    /// outcome for a prediction outside the sample, the outcome is counted as unknown.
     /// </summary>
     /// <value>The default is 1.</value>
     [Id(0)]
@@ -22,9 +21,9 @@ public sealed record QualityPolicy
     public double Sample { get; init; } = 1;
 
     /// <summary>
-    /// The length of each time window for quality metrics in seconds, 60 to 604,800. An outcome counts in the time window in which it
-    /// is reported, not the window of its prediction. Time windows start at multiples of the window length, counted from the Unix
-    /// epoch.
+    /// The length of each time window for quality metrics in seconds, 60 to 604,800. Outcomes are assigned to windows by when they are
+    /// reported, not by when the prediction was made. Windows are aligned to the Unix epoch, so 3,600-second windows start on the hour
+    /// (UTC).
     /// </summary>
     /// <value>The default is 3,600.</value>
     [Id(1)]

@@ -1,6 +1,6 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
-/// <summary>The quality of the predictions whose outcomes arrived in a period.</summary>
+/// <summary>A model's prediction quality, computed from the ground truth that was reported during one period.</summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityReport")]
 public sealed record QualityReport
@@ -18,17 +18,17 @@ public sealed record QualityReport
     public required long Outcomes { get; init; }
 
     /// <summary>
-    /// The quality metrics that apply to the model. A classifier has <c>accuracy</c>, and also <c>logLoss</c>, <c>brier</c> and
-    /// <c>calibrationError</c> if it outputs probabilities. A regression model has <c>meanAbsoluteError</c> and
+    /// The quality metrics that apply to the model. A classifier has <c>accuracy</c>. If it outputs probabilities, it also has
+    /// <c>logLoss</c>, <c>brier</c> and <c>calibrationError</c>. A regression model has <c>meanAbsoluteError</c> and
     /// <c>rootMeanSquareError</c>.
     /// </summary>
     [Id(3)]
     public required IReadOnlyList<QualityMetric> Metrics { get; init; }
 
     /// <summary>
-    /// The number of outcomes whose label matched no class of the model. Outcomes with an unmatched label count as wrong predictions
-    /// in <see cref="Metrics"/>. This check needs the full list of classes, so the model must output probabilities and have fewer than
-    /// 100 classes. For other models, the count is always 0.
+    /// The number of reported ground-truth labels that are not among the model's classes. They count as wrong predictions in
+    /// <see cref="Metrics"/>. Such labels can be detected only if the model outputs probabilities and has fewer than 100 classes. For
+    /// other models, the count is always 0.
     /// </summary>
     [Id(4)]
     public long UnmatchedLabels { get; init; }

@@ -13,7 +13,10 @@ public enum WatchMeasure
     /// <summary>The base-2 Jensen-Shannon distance to the reference data, from 0 (identical) to 1.</summary>
     JensenShannon = 1,
 
-    /// <summary>The largest difference between live and reference data in the relative frequency of any bin or category, 0 to 1.</summary>
+    /// <summary>
+    /// Compares how often each bin or category occurs in live data and in reference data. The result is the largest difference in
+    /// relative frequency, 0 to 1.
+    /// </summary>
     LInfinity = 2,
 
     /// <summary>The fraction of missing values in live requests minus the fraction in the reference data, from −1 to 1.</summary>
@@ -29,14 +32,15 @@ public enum WatchMeasure
     LogLoss = 6,
 
     /// <summary>
-    /// The Brier score (0 to 2): the mean squared error of the predicted probabilities against reported ground truth, summed over
-    /// classes. For a binary classifier, model reports count only one class, so their <c>brier</c> is half this value.
+    /// The Brier score, computed from reported ground truth. It is the mean squared error of the predicted probabilities, summed over the
+    /// classes, and ranges from 0 to 2. For a binary classifier, model reports count only one class, so their <c>brier</c> is half this
+    /// value.
     /// </summary>
     Brier = 7,
 
     /// <summary>
-    /// The expected calibration error (0 to 1): the mean gap between confidence and accuracy over ten confidence bins, computed from
-    /// reported ground truth. For a binary classifier, a model report can show a different value (<c>ece</c>). The report uses the
+    /// The expected calibration error (0 to 1), computed from reported ground truth. It is the mean gap between confidence and accuracy
+    /// over ten confidence bins. For a binary classifier, a model report can show a different value (<c>ece</c>). The report uses the
     /// probability of the positive class, whereas monitoring uses that of the predicted class.
     /// </summary>
     CalibrationError = 8,
@@ -48,7 +52,7 @@ public enum WatchMeasure
     RootMeanSquareError = 10,
 
     /// <summary>
-    /// The fraction of rows that are far from the reference data, 0 to 1, measured for the whole model instead of per input.
+    /// The fraction of rows flagged as out of distribution, 0 to 1. It is measured for the whole model, not per input.
     /// </summary>
     OutOfDistributionShare = 11,
 }

@@ -14,8 +14,8 @@ public sealed record WatchReceipt
     public required long DurableThrough { get; init; }
 
     /// <summary>
-    /// Whether the report was counted. A report is not counted if it used outdated histogram bins or an outdated window length. The silo
-    /// must then discard its counts.
+    /// Whether the silo's monitoring report was accepted. A report is rejected if it uses outdated histogram bins or an outdated window
+    /// length. The silo must then discard its counts.
     /// </summary>
     [Id(1)]
     public required bool Taken { get; init; }

@@ -1,8 +1,8 @@
 namespace OrleansMl.Contracts.Serving.Watching;
 
 /// <summary>
-/// One silo's monitoring counts for one model version. A report holds running totals for every time window that is not yet stored, so
-/// resending a report does not double-count requests.
+/// One silo's monitoring counts for one model version. A report covers every time window that has not been stored yet. The counts are
+/// running totals, so resending a report does not double-count requests.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.WatchReport")]
@@ -17,8 +17,8 @@ public sealed record WatchReport
     public required int Version { get; init; }
 
     /// <summary>
-    /// The key of the monitoring profile (the bins and window length) that the silo used. A report is rejected if its bins and window
-    /// length are not those currently used for the model.
+    /// Identifies the histogram bins and window length that the silo used for counting. The report is rejected if these settings are out
+    /// of date.
     /// </summary>
     [Id(2)]
     public required string Profile { get; init; }
@@ -31,11 +31,11 @@ public sealed record WatchReport
     [Id(4)]
     public IReadOnlyList<OutlierExample> Outliers { get; init; } = [];
 
-    /// <summary>The newest rows that are far from the reference data.</summary>
+    /// <summary>The newest rows flagged as out of distribution.</summary>
     [Id(5)]
     public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }
 
-    /// <summary>Warnings from the silo's out-of-distribution detector, such as a warning that the detector ignores an input.</summary>
+    /// <summary>Warnings from the silo's out-of-distribution detector, for example about an input that it ignores.</summary>
     [Id(6)]
     public IReadOnlyList<string>? Problems { get; init; }
 }

@@ -18,8 +18,8 @@ public sealed record WatchSnapshot
     public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
 
     /// <summary>
-    /// The prediction quality of each version, newest first. Additional entries group the predictions by what callers requested. For
-    /// example, one entry covers all requests for <c>champion</c>, whichever version served them.
+    /// The prediction quality of each version, newest first. Additional entries group the predictions by how the request named the
+    /// version. For example, one entry covers all requests for <c>champion</c>, whichever version served them.
     /// </summary>
     [Id(3)]
     public IReadOnlyList<WatchedQuality> Quality { get; init; } = [];

@@ -12,8 +12,8 @@ public sealed record WatchedQuality
     public int? Version { get; init; }
 
     /// <summary>
-    /// The alias, version number or <c>latest</c> that the requests specified. Empty if they specified no version. Null if this entry
-    /// groups predictions by <see cref="Version"/>.
+    /// How the prediction requests named the model version: by alias, by number or as <c>latest</c>. Empty if they specified no version.
+    /// Null if this entry groups predictions by <see cref="Version"/>.
     /// </summary>
     [Id(1)]
     public string? Reference { get; init; }

@@ -41,7 +41,7 @@ public sealed record WatchedVersion
     public IReadOnlyList<OutlierExample> Outliers { get; init; } = [];
 
     /// <summary>
-    /// The most recent rows that are far from the reference data, newest first, or null if out-of-distribution detection is disabled.
+    /// The most recent rows that were flagged as out of distribution, newest first. Null if out-of-distribution detection is disabled.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<OutlierExample>? OutOfDistribution { get; init; }

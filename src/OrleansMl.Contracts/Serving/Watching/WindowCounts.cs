@@ -13,7 +13,7 @@ public sealed record WindowCounts
     [Id(1)]
     public required long Calls { get; init; }
 
-    /// <summary>The number of rows in the time window's requests.</summary>
+    /// <summary>The total number of rows in all requests during the time window.</summary>
     [Id(2)]
     public required long Rows { get; init; }
 
@@ -28,11 +28,11 @@ public sealed record WindowCounts
     [Id(4)]
     public required IReadOnlyList<FeatureCounts> Features { get; init; }
 
-    /// <summary>The number of rows whose distance from the reference data was measured.</summary>
+    /// <summary>The number of rows that the out-of-distribution detector checked.</summary>
     [Id(5)]
     public long MeasuredRows { get; init; }
 
-    /// <summary>The number of measured rows that are far from the reference data.</summary>
+    /// <summary>The number of rows flagged as out of distribution.</summary>
     [Id(6)]
     public long OutOfDistribution { get; init; }
 }

@@ -30,12 +30,12 @@ public sealed record WindowReport
     public required IReadOnlyList<FeatureReport> Features { get; init; }
 
     /// <summary>
-    /// The number of rows that are far from the reference data. Null if no rows were checked.
+    /// The number of rows flagged as out of distribution, meaning unlike the reference data. Null if no rows were checked.
     /// </summary>
     [Id(6)]
     public long? OutOfDistribution { get; init; }
 
-    /// <summary>The fraction of measured rows that are far from the reference data, 0 to 1.</summary>
+    /// <summary>The fraction of checked rows that were flagged as out of distribution, 0 to 1.</summary>
     [Id(7)]
     public double? OutOfDistributionShare { get; init; }
 }

@@ -13,15 +13,17 @@ public sealed record LayerDiagnostics
     [Id(1)]
     public required string Type { get; init; }
 
-    /// <summary>The median L2 norm of the weights' gradient over the sampled steps.</summary>
+    /// <summary>The median L2 norm of the weights' gradient over a sample of training steps.</summary>
     [Id(2)]
     public double? GradientNorm { get; init; }
 
-    /// <summary>The size of the layer's weight updates relative to its weights (‖update‖ / ‖weights‖), as the median over the sampled steps.</summary>
+    /// <summary>
+    /// How much one training step changes the layer's weights: ‖update‖ / ‖weights‖. The value is the median over a sample of steps.
+    /// </summary>
     [Id(3)]
     public double? UpdateRatio { get; init; }
 
-    /// <summary>The fraction of the units that were inactive for every sampled row, 0 to 1.</summary>
+    /// <summary>The fraction of the layer's neurons that were inactive for every sampled row, 0 to 1.</summary>
     [Id(4)]
     public double? DeadFraction { get; init; }
 

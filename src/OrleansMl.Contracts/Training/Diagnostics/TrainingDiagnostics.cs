@@ -20,14 +20,13 @@ public sealed record TrainingDiagnostics
     public required IReadOnlyList<LayerDiagnostics> Layers { get; init; }
 
     /// <summary>
-    /// The result of the sanity check, which tests before training whether the model can fit a few rows. Null if no check was requested.
-    /// If the sanity check fails,
-    /// the failure is reported as the run's error, not in this property.
+    /// The result of the sanity check. This check runs before training and tests whether the model can fit a few rows. Null if no check
+    /// was requested. If the sanity check fails, the failure is reported as the run's error, not in this property.
     /// </summary>
     [Id(2)]
     public string? Sanity { get; init; }
 
-    /// <summary>The ID of the file with the histograms and the model graph for a TensorBoard export, or null until the run ends.</summary>
+    /// <summary>The ID of the file used for TensorBoard exports. It contains histograms and the model graph. Null until the run ends.</summary>
     [Id(3)]
     public Artifacts.ArtifactId? History { get; init; }
 }

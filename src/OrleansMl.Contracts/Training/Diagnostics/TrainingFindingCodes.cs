@@ -15,7 +15,7 @@ public static class TrainingFindingCodes
     /// <summary>Early layers receive almost no gradient.</summary>
     public const string VanishingGradients = "vanishing_gradients";
 
-    /// <summary>Most units of a layer are zero for every row.</summary>
+    /// <summary>Most neurons of a layer output zero for every row.</summary>
     public const string DeadUnits = "dead_units";
 
     /// <summary>Most activations of a tanh or sigmoid layer are close to the function's upper or lower limit.</summary>

@@ -5,11 +5,10 @@ using System.Security.Cryptography.X509Certificates;
 namespace OrleansMl.Contracts.Trust.Tls;
 
 /// <summary>
-/// Loads a certificate and its private key from files, and reloads them when the files change. The files are checked for changes before
-/// each TLS handshake, at most once a second. Changes are detected by comparing file contents. File watchers and timestamps would
-/// miss updates to secrets that are mounted through symbolic links. If a file cannot be read, the last valid certificate stays in
-/// use. The class
-/// is thread-safe.
+/// Loads a certificate and its private key from files, and reloads them when the files change. The files are checked for changes
+/// before each TLS handshake, at most once a second. Changes are detected by comparing file contents. Unlike file watchers and
+/// timestamps, this also works for secrets that are mounted through symbolic links. If a file cannot be read, the last valid
+/// certificate stays in use. The class is thread-safe.
 /// </summary>
 public sealed class CertificateSource
 {

@@ -17,8 +17,8 @@ public sealed class PeerCertificateCheck
     private readonly TimeProvider _time;
 
     /// <summary>
-    /// Creates a validator from the certificate authority's PEM file. The file is reread for every validation, and may contain several
-    /// certificates while the authority's certificate is being rotated.
+    /// Creates a validator from the certificate authority's PEM file. The file is reread for every validation. It may contain several
+    /// certificates, such as the old and the new one during a rotation.
     /// </summary>
     /// <exception cref="InvalidInputException">The certificate authority's file contains no certificate.</exception>
     public PeerCertificateCheck(string authorityFile, TimeProvider time)
