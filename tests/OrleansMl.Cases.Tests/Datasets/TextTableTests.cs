@@ -177,7 +177,7 @@ public sealed class TextTableTests(CasesSilo silo)
         var refused = (await silo.Oml("dataset", "import", "tanks", path)).Ended(2);
         Assert.Contains("'litres'", refused.Error);
         Assert.Contains(
-            "Set 'decimal-mark=.' to read 1.25, or 'decimal-mark=,' to read 1250",
+            "Set 'decimal-mark=.' if it means 1.25, or 'decimal-mark=,' if it means 1250",
             refused.Error
         );
 

@@ -94,12 +94,12 @@ public sealed class TopicConversionTests(CasesSilo silo) : FeatureCases(silo)
             outputs,
             output =>
             {
-                Assert.Contains("'available_at' is the event time column 'day'", output);
+                Assert.Contains("'available_at' is set to the event time column 'day'", output);
                 Assert.Contains("1 row skipped: the key ('meter') is empty", output);
                 Assert.Contains("1 row skipped: the event time ('day') is empty", output);
                 Assert.Contains("1 row skipped: an expression failed", output);
                 Assert.Contains("expected type date, got 20250302", output);
-                Assert.Contains("2 event values of 'litres' treated as missing", output);
+                Assert.Contains("Column 'litres' was treated as missing in 2 events", output);
             }
         );
         Assert.Equal("4 4", await ReadAsync("w-meters", "meter=1"));

@@ -345,7 +345,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
         var limited = await silo.CreateKeyAsync("limited --role shop:operator --model shop.mine*");
         var file = JsonSerializer.Serialize(new { paths = new[] { silo.Parcels } });
         // Depending on the tests that ran before, the model may belong to another project.
-        const string Reason = "which is an input to ";
+        const string Reason = " depends on it. Save your data";
         (string Request, string? Body)[] changes =
         [
             ("POST datasets/shop.parcels/import-path", file),

@@ -87,7 +87,7 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
         await ImportAsync("codes-empty-cell");
         var job = (await BatchAsync("codes-empty-cell")).Done();
         Assert.Contains(
-            "imputed in columns that were complete in training: 'weight' with",
+            "imputed in columns that had no missing values in training: 'weight' with",
             job.Out
         );
         Assert.Equal(

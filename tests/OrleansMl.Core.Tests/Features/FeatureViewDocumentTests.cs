@@ -52,7 +52,7 @@ public sealed class FeatureViewDocumentTests
         );
 
         Assert.Contains("Add a timestamp column 'published_at'", error.Message);
-        Assert.Contains("leak into earlier training rows", error.Message);
+        Assert.Contains("include events that had not arrived yet", error.Message);
     }
 
     [Fact]

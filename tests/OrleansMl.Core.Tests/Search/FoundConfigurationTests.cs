@@ -162,7 +162,7 @@ public sealed class FoundConfigurationTests
         "line 1, column 34: training.trees.num_leaves: expected a range"
     )]
     [InlineData("seed: { choices: [] }", "training.seed: expected a list of one or more choices")]
-    [InlineData("x: { from: 0, to: 4, scale: log }", "a log range must be above 0")]
+    [InlineData("x: { from: 0, to: 4, scale: log }", "With a log scale, 'from' must be above 0")]
     public void A_range_that_is_none_is_refused_with_its_place(string training, string expected)
     {
         var error = Assert.Throws<InvalidInputException>(() => Read($"training: {{ {training} }}"));

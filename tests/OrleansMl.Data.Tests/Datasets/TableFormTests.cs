@@ -159,7 +159,7 @@ public sealed class TableFormTests : IDisposable
         const string numbers = "tank;litres\nA;1.250\nB;3.400\n";
         var question = await _import.RefusalAsync(_import.File("t.csv", numbers));
         Assert.Equal(
-            "t.csv, column 'litres': 1.250 (line 2) is ambiguous: it could be 1.25 or 1250. Set 'decimal-mark=.' to read 1.25, or 'decimal-mark=,' to read 1250.",
+            "t.csv, column 'litres': 1.250 (line 2) is ambiguous: it could be 1.25 or 1250. Set 'decimal-mark=.' if it means 1.25, or 'decimal-mark=,' if it means 1250.",
             question
         );
         Assert.Equal(1.25, await FirstAsync(numbers, new TableOptions { DecimalMark = "." }));

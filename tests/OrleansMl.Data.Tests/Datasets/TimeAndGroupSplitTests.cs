@@ -60,7 +60,7 @@ public sealed class TimeAndGroupSplitTests : IDisposable
         Assert.All(second.Rows.Skip(100), row => Assert.Equal(0, row.Split));
         Assert.Contains(
             second.Notes,
-            note => note.Contains("older than the latest existing row (199): 50")
+            note => note.Contains("(50) are older than the latest existing row (199)")
         );
         Assert.Contains(
             second.Notes,

@@ -53,7 +53,7 @@ public sealed class WarmStartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("model_type: trees", "worse than the start_from version before@1")]
+    [InlineData("model_type: trees", "worse than its starting point, before@1")]
     [InlineData("", "has not learned these new classes of 'kind'")]
     public void A_warm_start_that_ends_worse_says_so(string model, string warning)
     {

@@ -34,7 +34,7 @@ public sealed class RareClassFoldTests : IDisposable
 
         Assert.Contains(
             outcome.Notes,
-            note => note.Contains("All scored rows have the same class of 'y'")
+            note => note.Contains("'y' has the same class in all scored rows")
         );
     }
 

@@ -33,7 +33,7 @@ public sealed class SharedTrainingTests : IDisposable
         );
         // A third of the rows, all of the test.
         Assert.Equal([160L, 60L, 60L], first.Evaluations.Select(e => e.Examples));
-        Assert.Contains(first.Notes, note => note.Contains("the first worker's 160 rows only"));
+        Assert.Contains(first.Notes, note => note.Contains("Only the first worker's 160 rows"));
         Assert.DoesNotContain(first.Notes, note => note.Contains("synchronization round"));
     }
 
@@ -58,7 +58,7 @@ public sealed class SharedTrainingTests : IDisposable
         );
 
         var note = Assert.Single(outcome.Notes, text => text.Contains("synchronization round"));
-        Assert.StartsWith("Of 18 synchronization rounds, worker 2 missed 3, because", note);
+        Assert.StartsWith("Some workers missed synchronization rounds, because their slots were lost or too slow. Out of 18 rounds, worker 2 missed 3.", note);
         Assert.Contains("includes 10 lost steps", note);
     }
 

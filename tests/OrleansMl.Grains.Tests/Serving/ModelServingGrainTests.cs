@@ -128,7 +128,7 @@ public sealed class ModelServingGrainTests(SharedCluster shared) : IClassFixture
         {
             var refused = await Assert.ThrowsAsync<InvalidInputException>(() => SetAsync(traffic));
             Assert.Contains(
-                "'x' as FP32 [-1, 2] in version 1 and as FP32 [-1, 3] in version 2",
+                "'x' is FP32 [-1, 2] in version 1, but FP32 [-1, 3] in version 2",
                 refused.Message,
                 StringComparison.Ordinal
             );

@@ -56,8 +56,8 @@ public sealed class UpdateFileTests
     [Theory]
     [InlineData("bias", "no array 'weight'", "F32 [2, 3]")]
     [InlineData("weight:3,2 bias:2", "'weight' is F32 [3, 2]", "expected F32 [2, 3]")]
-    [InlineData("weight:2,3 bias:2 more:1", "'more'", "is not in the plan")]
-    [InlineData("weight:2,3 bias:2 control/weight:2,3", "'control/weight'", "is not in the plan")]
+    [InlineData("weight:2,3 bias:2 more:1", "'more'", "unexpected array")]
+    [InlineData("weight:2,3 bias:2 control/weight:2,3", "'control/weight'", "unexpected array")]
     public void A_file_that_isn_t_the_plan_s_is_refused_by_name(
         string arrays,
         string what,

@@ -111,7 +111,7 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, type: cascade, outputs: [p], stages: [{model: net}, {model: net}]}], outputs: {p: a.p}}",
-        "without one, no row would reach the next stage"
+        "without one, this stage would accept every row, and no row would reach the next stage"
     )]
     [InlineData(
         "{steps: [{name: a, type: cascade, outputs: [p], stages: [{model: net, accept: max(p) > 1}, {model: net, accept: max(p) > 1}]}], outputs: {p: a.p}}",
@@ -123,7 +123,7 @@ public sealed class PipelinePlannerTests
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) > 1}, {name: b, model: net, when: max(inputs.x) > 2}, {name: m, type: merge, first_of: [a.p, b.p]}], outputs: {p: m.output}}",
-        "some rows might have none of these values"
+        "some rows might get no value"
     )]
     [InlineData(
         "{steps: [{name: a, model: net, when: max(inputs.x) > 1}, {name: b, model: net, otherwise: a}, {name: m, type: average, of: [a.p, b.p]}], outputs: {p: m.output}}",

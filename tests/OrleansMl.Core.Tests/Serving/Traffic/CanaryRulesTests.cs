@@ -174,7 +174,7 @@ public sealed class CanaryRulesTests
 
         Assert.Equal(CanaryMove.GiveWay, verdict.Move);
         Assert.Contains(
-            "alias 'champion' was moved outside the canary rollout",
+            "alias 'champion' was changed by something other than the canary rollout",
             verdict.Reason,
             StringComparison.Ordinal
         );

@@ -334,7 +334,7 @@ public sealed class TrainingPlannerTests
     [InlineData(
         "batch_size: 128",
         "batch_size: 128, schedule: { warmup_steps: 1266 }",
-        "1,266 steps for 54,000 training rows"
+        "54,000 rows takes only 1,266 steps"
     )]
     [InlineData(
         "batch_size: 128",

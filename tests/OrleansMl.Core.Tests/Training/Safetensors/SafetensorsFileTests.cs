@@ -129,7 +129,7 @@ public sealed class SafetensorsFileTests : IDisposable
     [InlineData("""{"a":{"dtype":"F32","shape":[2],"data_offsets":[8,0]}}""", "spans bytes 8 to 0")]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]}}""",
-        "past the end of the data at byte 8"
+        "must end by byte 8, where the data ends"
     )]
     [InlineData(
         """{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""",

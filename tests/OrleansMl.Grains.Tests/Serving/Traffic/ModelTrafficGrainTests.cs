@@ -263,7 +263,7 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
         var status = await StatusAsync(traffic);
         Assert.Equal(CanaryPhase.RolledBack, status.Phase);
         Assert.Contains(
-            "was moved outside the canary rollout",
+            "was changed by something other than the canary rollout",
             status.Reason,
             StringComparison.Ordinal
         );
