@@ -28,7 +28,8 @@ internal static class GlobalOptions
     public static Option<bool> Json { get; } =
         new("--json")
         {
-            Description = "Write the output as JSON. Errors are also written as JSON, to standard error.",
+            Description =
+                "Write the output as JSON. Errors are also written as JSON, to standard error.",
             Recursive = true,
         };
 

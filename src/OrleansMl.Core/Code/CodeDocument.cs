@@ -48,12 +48,17 @@ public abstract record CodeDocument : IUsesResources
         new Dictionary<string, string>();
 
     /// <summary>The name of the split column.</summary>
-    [Key("Adds a column with this name to the datasets that the code reads. The column holds each row's split.", Unset = "no such column")]
+    [Key(
+        "Adds a column with this name to the datasets that the code reads. The column holds each row's split.",
+        Unset = "no such column"
+    )]
     [Text("a column name", 200)]
     public string? SplitColumn { get; init; }
 
     /// <summary>The environment.</summary>
-    [Key("The environment to run the code in. The cluster's operator configures the available environments.")]
+    [Key(
+        "The environment to run the code in. The cluster's operator configures the available environments."
+    )]
     [Text("an environment's name", 64, "^[a-z0-9][a-z0-9._-]*$")]
     public string Environment { get; init; } = DefaultEnvironment;
 

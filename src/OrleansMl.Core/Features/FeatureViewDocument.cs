@@ -106,7 +106,9 @@ public sealed record FeatureViewDocument : IUsesResources
     public IReadOnlyList<string> EventId { get; init; } = [];
 
     /// <summary>Whether rows can correct earlier rows.</summary>
-    [Key("Whether a later row for the same event replaces the earlier row, as a correction. If false, every row is a separate event.")]
+    [Key(
+        "Whether a later row for the same event replaces the earlier row, as a correction. If false, every row is a separate event."
+    )]
     public bool Corrections { get; init; } = true;
 
     /// <summary>The time to live.</summary>

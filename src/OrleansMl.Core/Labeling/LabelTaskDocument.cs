@@ -19,7 +19,10 @@ public record LabelTaskDocument : IUsesResources
     public required string Labeling { get; init; }
 
     /// <summary>The rows.</summary>
-    [Key("The dataset version whose rows are labeled.", Unset = "the dataset named in the labeling definition")]
+    [Key(
+        "The dataset version whose rows are labeled.",
+        Unset = "the dataset named in the labeling definition"
+    )]
     [Text(DocumentTexts.Dataset, DocumentTexts.ReferenceLength, DocumentTexts.DatasetPattern)]
     public DatasetReference? Dataset { get; init; }
 

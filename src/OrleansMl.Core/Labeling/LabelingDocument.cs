@@ -86,7 +86,10 @@ public sealed record LabelingDocument
     public string? Label { get; init; }
 
     /// <summary>The labeled dataset.</summary>
-    [Key("The output dataset. The labeled rows are saved as its next version.", Unset = "NAME-labeled")]
+    [Key(
+        "The output dataset. The labeled rows are saved as its next version.",
+        Unset = "NAME-labeled"
+    )]
     [Text(DocumentTexts.Resource, ResourceName.MaxLength, DocumentTexts.ResourcePattern)]
     public string? Output { get; init; }
 

@@ -81,11 +81,17 @@ public sealed record LabelingFunctionDocument
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>A lookup.</summary>
-    [Key("Looks up each row in another dataset. The function votes if it finds a match.", Unset = "none")]
+    [Key(
+        "Looks up each row in another dataset. The function votes if it finds a match.",
+        Unset = "none"
+    )]
     public LookupDocument? Lookup { get; init; }
 
     /// <summary>A model.</summary>
-    [Key("A model to use as the labeling function. It votes for the class that it predicts.", Unset = "none")]
+    [Key(
+        "A model to use as the labeling function. It votes for the class that it predicts.",
+        Unset = "none"
+    )]
     [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
     public string? Model { get; init; }
 

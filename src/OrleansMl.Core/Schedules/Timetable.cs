@@ -8,7 +8,9 @@ namespace OrleansMl.Core.Schedules;
 public record Timetable
 {
     /// <summary>When it fires.</summary>
-    [Key("A cron expression with five fields: minute, hour, day of month, month and day of week. Macros such as @daily also work.")]
+    [Key(
+        "A cron expression with five fields: minute, hour, day of month, month and day of week. Macros such as @daily also work."
+    )]
     [Text("a cron expression of five fields", 100)]
     public required string Cron { get; init; }
 

@@ -158,7 +158,10 @@ public sealed record SearchDocument : IUsesResources
     public int Ensemble { get; init; } = 5;
 
     /// <summary>Trials at a time.</summary>
-    [Key("Maximum number of concurrent trials.", Unset = "the number of compute slots plus spare CPU cores")]
+    [Key(
+        "Maximum number of concurrent trials.",
+        Unset = "the number of compute slots plus spare CPU cores"
+    )]
     [Range(1, 64)]
     public int? Parallel { get; init; }
 

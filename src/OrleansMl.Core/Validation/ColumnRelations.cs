@@ -117,8 +117,10 @@ internal sealed class ColumnRelations(
         var name = columns[lost.Column.Column].Column.Name;
         var cause = lost.Moved switch
         {
-            > 0 => "Each value seems to belong to the row above. Was the column shifted down by one row?",
-            < 0 => "Each value seems to belong to the row below. Was the column shifted up by one row?",
+            > 0 =>
+                "Each value seems to belong to the row above. Was the column shifted down by one row?",
+            < 0 =>
+                "Each value seems to belong to the row below. Was the column shifted up by one row?",
             _ => "Were its values assigned to the wrong rows?",
         };
         var influences = lost.Now.Influences(lost.Before.Correlation);

@@ -89,7 +89,10 @@ internal static class ModelEndpoints
                 "An input column of the model. Repeat the parameter for each column, in the order used for training.",
                 isList: true
             )
-            .TakesQuery("target", "The target column, which holds the ground truth for the model's predictions.")
+            .TakesQuery(
+                "target",
+                "The target column, which holds the ground truth for the model's predictions."
+            )
             .TakesQuery(
                 "dataset",
                 "The training dataset, as 'name' or 'name@version'. Drift monitoring and explanations use it as their reference data."

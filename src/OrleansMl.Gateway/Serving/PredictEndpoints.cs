@@ -127,7 +127,10 @@ internal static class PredictEndpoints
         route
             .TakesQuery("dataset", "The dataset's name.", isRequired: true)
             .TakesQuery("version", "The dataset's version; default latest.")
-            .TakesQuery("split", "The dataset split to use: train, validation or test; default: all rows.")
+            .TakesQuery(
+                "split",
+                "The dataset split to use: train, validation or test; default: all rows."
+            )
             .TakesQuery("target", TargetHelp)
             .TakesQuery("unmonitored", UnmonitoredHelp)
             .TakesQuery("explain", ExplainHelp)

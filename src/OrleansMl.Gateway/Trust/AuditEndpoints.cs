@@ -118,7 +118,9 @@ internal static class AuditEndpoints
             long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             && id > 0
             ? id
-            : throw RequestException.Invalid($"before: expected the id of an audit record, got '{text}'.");
+            : throw RequestException.Invalid(
+                $"before: expected the id of an audit record, got '{text}'."
+            );
     }
 
     private static AuditOutcome? Outcome(HttpRequest request)

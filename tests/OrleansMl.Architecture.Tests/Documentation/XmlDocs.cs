@@ -93,7 +93,11 @@ internal sealed class XmlDocs
         // A member is told with its type, a type alone.
         return path.StartsWith("T:", StringComparison.Ordinal) || parts.Length < 2
             ? parts[^1].Split('`')[0]
-            : $"{parts[^2].Split('`')[0]}.{parts[^1].Split('`')[0]}".Replace("#ctor", "new", StringComparison.Ordinal);
+            : $"{parts[^2].Split('`')[0]}.{parts[^1].Split('`')[0]}".Replace(
+                "#ctor",
+                "new",
+                StringComparison.Ordinal
+            );
     }
 
     private static string Id(MemberInfo member) =>

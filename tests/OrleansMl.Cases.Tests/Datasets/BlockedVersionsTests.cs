@@ -91,7 +91,7 @@ public sealed class BlockedVersionsTests(CasesSilo silo) : IDisposable
 
         await DoAsync("import", "again", Write("again-4.csv", "x\n9\n"));
         Assert.Contains(
-            "again@4 replaced all rows",
+            "again@4, replaced all rows",
             await DoAsync("unblock", "again@2", "--reason", "fine")
         );
         Assert.Equal([9], await ValuesAsync("again"));

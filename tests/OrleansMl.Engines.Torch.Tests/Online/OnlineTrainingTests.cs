@@ -47,7 +47,8 @@ public sealed class OnlineTrainingTests : IDisposable
         Assert.InRange(test.Baseline["accuracy"], 0.4, 0.6);
         Assert.True(test.BeatsBaseline["old"]);
         Assert.Equal(test.Baseline["accuracy"], resumed.Evaluations[0].Baseline["accuracy"]);
-        const string Absent = "Number of events (out of 3,000) that lacked each input: 2 for 'city', 1 for 'age'.";
+        const string Absent =
+            "Number of events (out of 3,000) that lacked each input: 2 for 'city', 1 for 'age'.";
         Assert.Contains(whole.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
         Assert.Contains(resumed.Notes, note => note.Contains(Absent, StringComparison.Ordinal));
         Assert.Equal(test.Metrics["accuracy"], resumed.Evaluations[0].Metrics["accuracy"]);

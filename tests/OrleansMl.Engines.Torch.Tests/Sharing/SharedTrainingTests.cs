@@ -58,7 +58,10 @@ public sealed class SharedTrainingTests : IDisposable
         );
 
         var note = Assert.Single(outcome.Notes, text => text.Contains("synchronization round"));
-        Assert.StartsWith("Some workers missed synchronization rounds, because their slots were lost or too slow. Out of 18 rounds, worker 2 missed 3.", note);
+        Assert.StartsWith(
+            "Some workers missed synchronization rounds, because their slots were lost or too slow. Out of 18 rounds, worker 2 missed 3.",
+            note
+        );
         Assert.Contains("includes 10 lost steps", note);
     }
 

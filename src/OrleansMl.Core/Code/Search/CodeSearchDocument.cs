@@ -46,10 +46,7 @@ public sealed record CodeSearchDocument : IUsesResources
     public int Parallel { get; init; } = 2;
 
     /// <summary>The time after which the search ends.</summary>
-    [Key(
-        "Time budget. When the time is up, running trials are stopped.",
-        Unset = "no limit"
-    )]
+    [Key("Time budget. When the time is up, running trials are stopped.", Unset = "no limit")]
     [Form(typeof(DurationRule))]
     public TimeSpan? Budget { get; init; }
 

@@ -121,7 +121,8 @@ public static class FederatedRules
             );
         if (scored)
             yield break;
-        const string Lack = "requires the server to evaluate the model on a central dataset; set evaluation.dataset.";
+        const string Lack =
+            "requires the server to evaluate the model on a central dataset; set evaluation.dataset.";
         if (spec.Stop.When.Count > 0)
             yield return new("stop.when", Lack);
         if (spec.Promotion is { When.Count: > 0 })

@@ -7,7 +7,10 @@ namespace OrleansMl.Core.Federated.Simulation;
 public sealed record SimulationSpec
 {
     /// <summary>The file with the job's configuration, beside the simulation's; null: the job runs already, see <see cref="Running"/>.</summary>
-    [Key("The configuration of the job to submit.", Unset = "the simulation uses the existing job named in the key 'running'")]
+    [Key(
+        "The configuration of the job to submit.",
+        Unset = "the simulation uses the existing job named in the key 'running'"
+    )]
     [Text(SimulationData.File, SimulationData.FileLength)]
     public string? Job { get; init; }
 

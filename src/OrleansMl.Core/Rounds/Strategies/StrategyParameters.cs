@@ -81,7 +81,10 @@ internal sealed record StrategyParameters
     [Range(0, 20)]
     public double Q { get; init; } = 0.2;
 
-    [Key("The cap on the loss that a device reports. Larger losses are clipped to this value.", For = QFedAvg.Type)]
+    [Key(
+        "The cap on the loss that a device reports. Larger losses are clipped to this value.",
+        For = QFedAvg.Type
+    )]
     [Range(0, 1_000, Above = true)]
     public double MaxLoss { get; init; } = 10;
 

@@ -211,7 +211,9 @@ public sealed class FitChecks(
             Message =
                 $"The model overfits '{fit.Head.Column}': it memorizes training rows, including any noise in their labels.",
             Figure = figure,
-            Advice = fit.IsNumber ? remedy : $"{remedy} To find wrong labels, run 'oml dataset screen'.",
+            Advice = fit.IsNumber
+                ? remedy
+                : $"{remedy} To find wrong labels, run 'oml dataset screen'.",
         };
     }
 

@@ -40,7 +40,9 @@ public sealed record DistancePlan(
             return null;
         if (reference is null || !columns.Known)
         {
-            problems.Add($"{Unavailable}: this model version has no reference rows to compare requests with.");
+            problems.Add(
+                $"{Unavailable}: this model version has no reference rows to compare requests with."
+            );
             return null;
         }
 

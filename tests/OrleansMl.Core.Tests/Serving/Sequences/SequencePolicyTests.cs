@@ -64,7 +64,10 @@ public sealed class SequencePolicyTests
     [InlineData("""{"input":"h","output":"g2"}""", "unknown output 'g2'")]
     [InlineData("""{"input":"h","output":"t2"}""", "has datatype FP32, but output 't2' has BYTES")]
     [InlineData("""{"input":"h","output":"y"}""", "has shape [-1, 4], but output 'y' has [-1, 1]")]
-    [InlineData("""{"input":"h","output":"h2","shape":[2,3]}""", "its initial state the shape [2, 3]")]
+    [InlineData(
+        """{"input":"h","output":"h2","shape":[2,3]}""",
+        "its initial state the shape [2, 3]"
+    )]
     [InlineData("""{"input":"t","output":"t2","initial":[1]}""", "omit 'initial'")]
     [InlineData("""{"input":"h","output":"h2","shape":[5000,4]}""", "80000 bytes")]
     public void What_does_not_fit_a_version_is_said(string state, string expected) =>

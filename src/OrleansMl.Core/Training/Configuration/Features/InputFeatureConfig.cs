@@ -34,7 +34,11 @@ public sealed record InputFeatureConfig
 
     /// <summary>How raw values are changed.</summary>
     [Key("Preprocessing of numeric values.", For = "number", As = typeof(NumberPreprocessing))]
-    [Key("How the vocabulary of categories is built.", For = "category", As = typeof(CategoryPreprocessing))]
+    [Key(
+        "How the vocabulary of categories is built.",
+        For = "category",
+        As = typeof(CategoryPreprocessing)
+    )]
     [Key("How missing values are filled.", For = "binary", As = typeof(BinaryPreprocessing))]
     [Key("How pixels are scaled.", For = "image", As = typeof(ImagePreprocessing))]
     [Key("How the vector's elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]

@@ -36,7 +36,11 @@ public sealed record OutputFeatureConfig
     }
 
     /// <summary>Ordinal: the labels from the least to the most; none: whole numbers, by size.</summary>
-    [Key("The class labels, from lowest to highest.", For = "ordinal", Unset = "integers in numeric order")]
+    [Key(
+        "The class labels, from lowest to highest.",
+        For = "ordinal",
+        Unset = "integers in numeric order"
+    )]
     [Count(2, 1_000)]
     [Text("a label", 1_000)]
     public IReadOnlyList<string> Order { get; init; } = [];
