@@ -67,6 +67,11 @@ internal static class AuditCommand
                         ("detail", record => record.Detail)
                     )
             );
+
+            if (page.Items.Count == 0 && session.Get(subject) is { } name && !name.Contains('/'))
+                session.Note(
+                    $"No entries match. A subject starts with the kind of resource: try --subject model/{name} or --subject dataset/{name}."
+                );
         });
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Core.Comparing;
 
 namespace OrleansMl.Cli.Work;
 
@@ -25,7 +26,9 @@ internal static class FlowStepText
             && ResultOf(step, "alias") is { } alias
             && ResultOf(step, "model") is { } model
         )
-            return $"{model} was {(isPromoted == "true" ? "" : "not ")}promoted to '{alias}'";
+            return step.Reason == Promotions.AlreadyHasAlias
+                ? $"'{alias}' stays at {model}"
+                : $"{model} was {(isPromoted == "true" ? "" : "not ")}promoted to '{alias}'";
         if (ResultOf(step, "promoted") is { } promoted && ResultOf(step, "version") is { } version)
             return promoted == "true" ? $"trained and promoted {version}" : $"trained {version}";
         return null;

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Rows;
 
@@ -28,7 +29,9 @@ internal static class ResultText
                 if (decided.Comparison is { } comparison)
                     Show(session, comparison);
                 session.Line(
-                    $"{decided.Model} was {(decided.IsPromoted ? "" : "not ")}promoted to '{decided.Alias}': {decided.Reason}"
+                    decided.Reason == Promotions.AlreadyHasAlias
+                        ? $"{decided.Model} already has the alias '{decided.Alias}', so nothing changed"
+                        : $"{decided.Model} was {(decided.IsPromoted ? "" : "not ")}promoted to '{decided.Alias}': {decided.Reason}"
                 );
                 break;
             case "validate" when Read<DataReport>(result).Anomalies is { Count: > 0 } anomalies:

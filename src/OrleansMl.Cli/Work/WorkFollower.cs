@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Work;
 using Spectre.Console;
 
 namespace OrleansMl.Cli.Work;
@@ -39,8 +40,8 @@ internal static class WorkFollower
         return work =>
         {
             var state = (work.Phase, work.Attempt);
-            // The summary that follows shows the error.
-            if (work.Phase is WorkPhase.Failed)
+            // The summary that follows begins with the same line.
+            if (WorkStateMachine.HasEnded(work.Phase))
                 return;
             if (session.Json || (state == told && time.GetElapsedTime(toldAt) < Pause))
                 return;

@@ -48,6 +48,13 @@ public sealed record SliceScore
     /// </summary>
     public double? Gain { get; init; }
 
+    /// <summary>
+    /// The loss that <see cref="Gain"/> refers to: <c>log loss</c>, <c>error rate</c>, <c>mean squared error</c> or
+    /// <c>pinball loss</c>. Null if there is no reference model.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Loss { get; init; }
+
     /// <summary>The half-width of the 95% confidence interval of <see cref="Gain"/>. A gain larger than this half-width is statistically significant.</summary>
     public double? Noise { get; init; }
 

@@ -74,4 +74,8 @@ public sealed record ReportSummary
     /// <summary>The data split that was evaluated; see <see cref="ModelReport.Split"/>.</summary>
     [Id(13)]
     public string? Split { get; init; }
+
+    /// <summary>The number of evaluated rows; 0 if unknown.</summary>
+    [Id(14)]
+    public int Rows { get; init; }
 }

@@ -6,6 +6,9 @@ namespace OrleansMl.Core.Comparing;
 /// <summary>Decides whether a version deserves an alias.</summary>
 public static class Promotions
 {
+    /// <summary>The reason of a promotion that had nothing to change.</summary>
+    public const string AlreadyHasAlias = "the version already has the alias";
+
     private const int MostTold = 10;
     private const double Alpha = 0.05;
 
@@ -80,6 +83,6 @@ public static class Promotions
             );
         var change =
             slice.Gain < 0 ? $"increased by {-slice.Gain:G3}" : $"reduced by {slice.Gain:G3}";
-        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, loss {change} ± {slice.Noise:G3}";
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, {slice.Loss ?? "loss"} {change} ± {slice.Noise:G3}";
     }
 }

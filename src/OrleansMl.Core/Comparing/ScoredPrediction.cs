@@ -33,4 +33,14 @@ internal readonly record struct ScoredPrediction(QualityCounters Tally, double? 
                     : Tally.Classes > 0 ? Tally.Correct - other.Tally.Correct
                     : other.Tally.Squares - Tally.Squares
                 );
+
+    /// <summary>Names the loss that <see cref="GainOver"/> uses.</summary>
+    public string NameLoss(ScoredPrediction other)
+    {
+        if (Pinball is not null && other.Pinball is not null)
+            return "pinball loss";
+        if (Tally.Scored > 0 && other.Tally.Scored > 0)
+            return "log loss";
+        return Tally.Classes > 0 ? "error rate" : "mean squared error";
+    }
 }

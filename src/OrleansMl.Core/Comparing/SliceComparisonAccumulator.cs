@@ -10,6 +10,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
     private readonly VersionMetricsAccumulator _model = new(maxScores);
     private readonly VersionMetricsAccumulator _other = new(maxScores);
     private readonly PairedLossDifferences _gains = new();
+    private string? _loss;
 
     /// <summary>Adds a row.</summary>
     public void Add(ScoredPrediction model, ScoredPrediction? other)
@@ -20,6 +21,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
 
         _other.Add(compared);
         _gains.Add(model.GainOver(compared), model.Key);
+        _loss ??= model.NameLoss(compared);
     }
 
     public SliceScore ToScore()
@@ -34,6 +36,7 @@ internal sealed class SliceComparisonAccumulator(string name, long maxScores = 1
             Against = _other.Metrics(),
             Baseline = _model.BaselineMetrics(),
             Gain = _gains.Mean,
+            Loss = _loss,
             Noise = noise,
             PValue = pValue,
         };

@@ -59,7 +59,7 @@ public sealed record ReportedMetric(string Section, string Name, bool OfChampion
             return $"{this} is unknown because the {Section} section of the report on {report.Model} failed (run '{command} --again')";
 
         var known = string.Join(", ", MetricsOf(report).DefaultIfEmpty("none"));
-        return $"the report on {report.Model} has no metric {this}{DescribeSmallGroups(report)} (its {Section} metrics: {known}; '{command}' shows what was skipped and why)";
+        return $"the report on {report.Model} has no metric {this}{DescribeSmallGroups(report)}. The report's {Section} metrics: {known}; '{command}' shows what was skipped and why";
     }
 
     /// <summary>Returns the full name.</summary>
@@ -76,7 +76,13 @@ public sealed record ReportedMetric(string Section, string Name, bool OfChampion
 
     private string DescribeSmallGroups(ReportSummary report) =>
         CountSmallGroups(report) is { } count and > 0
-            ? $"; {Plurals.Count(count, "group")} of '{Group}' had fewer than {GroupMetrics.MinRows} rows and {(count == 1 ? "was" : "were")} left out"
+            ? $"; {Plurals.Count(count, "group")} of '{Group}' had fewer than {GroupMetrics.MinRows} rows and {(count == 1 ? "was" : "were")} left out{DescribeSplit(report)}"
+            : "";
+
+    /// <summary>Groups are often small only because the split defaults to the test rows, even for a hold-out dataset.</summary>
+    private static string DescribeSplit(ReportSummary report) =>
+        report is { Split: not (null or "all"), Rows: > 0 }
+            ? $". The report used only {Plurals.Count(report.Rows, $"{report.Split} row")} of {report.Dataset}; to use every row of a hold-out dataset, set 'split: all' in the promote task"
             : "";
 
     /// <summary>Returns how many groups a report ignored; null if it is not grouped by the metric's column.</summary>

@@ -1,12 +1,19 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Models;
 
 /// <summary>Approves versions. What was approved and didn't get its alias, because a silo died between, gets it when it is approved again.</summary>
-internal sealed class ModelReviews(IGrainFactory grains, VersionWarmUp warmUp, ModelRoutes routes)
+internal sealed class ModelReviews(
+    IGrainFactory grains,
+    VersionWarmUp warmUp,
+    ModelRoutes routes,
+    IAuditLog audit
+)
 {
     /// <summary>Approves a version and lets it answer, when every silo that serves has it.</summary>
     public async Task<ModelSnapshot> ApproveAsync(
@@ -35,22 +42,63 @@ internal sealed class ModelReviews(IGrainFactory grains, VersionWarmUp warmUp, M
             by,
             cancellationToken
         );
-        if (ask.KeepsAlias)
-            return model;
-        var proposal = model.Proposals.First(proposal => proposal.Version == version.Version);
-        model = await grain.MoveAliasAsync(
-            new AliasMove
-            {
-                CommandId = $"approve/{version}/{proposal.DecidedAt:O}",
-                Alias = PromotionPolicy.ChampionAlias,
-                Version = version.Version,
-                Reason =
-                    $"approved{(proposal.DecisionReason.Length > 0 ? $": {proposal.DecisionReason}" : "")}",
-                By = by,
-            },
-            cancellationToken
+        return ask.KeepsAlias ? model : await PromoteAsync(model, version, by, cancellationToken);
+    }
+
+    /// <summary>Makes an approved version the champion. The move gets its own audit entry, so that a search for alias moves finds it.</summary>
+    private async Task<ModelSnapshot> PromoteAsync(
+        ModelSnapshot before,
+        ModelVersionId version,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        var proposal = before.Proposals.First(each => each.Version == version.Version);
+        var move = new AliasMove
+        {
+            CommandId = $"approve/{version}/{proposal.DecidedAt:O}",
+            Alias = PromotionPolicy.ChampionAlias,
+            Version = version.Version,
+            Reason =
+                $"approved{(proposal.DecisionReason.Length > 0 ? $": {proposal.DecisionReason}" : "")}",
+            By = by,
+        };
+        var from = before.Aliases.GetValueOrDefault(move.Alias);
+        if (from == version.Version)
+            return await MoveAsync();
+
+        var entry = new AuditEntry(
+            by,
+            "model.alias.move",
+            $"model/{version.Name}",
+            AuditOutcome.Asked,
+            $"{move.Alias}: {(from == 0 ? "no version" : $"version {from}")} -> version {version.Version} (proposed by {proposal.By}): {move.Reason}",
+            Request: Guid.NewGuid().ToString("N")
         );
-        routes.Invalidate(version.Name);
-        return model;
+        await audit.RecordAsync(entry, cancellationToken);
+        var after = await MoveAsync();
+
+        // An approval that is repeated after a rollback only replays its first response.
+        var outcome = after.History.Except(before.History).Any()
+            ? entry with
+            {
+                Outcome = AuditOutcome.Done,
+            }
+            : entry with
+            {
+                Outcome = AuditOutcome.Refused,
+                Detail = $"the approval of version {version.Version} was already applied",
+            };
+        await audit.RecordAsync(outcome, CancellationToken.None);
+        return after;
+
+        async Task<ModelSnapshot> MoveAsync()
+        {
+            var moved = await grains
+                .GetGrain<IModelGrain>(version.Name)
+                .MoveAliasAsync(move, cancellationToken);
+            routes.Invalidate(version.Name);
+            return moved;
+        }
     }
 }

@@ -105,6 +105,8 @@ internal static class ReviewEndpoints
             await Grain(model, context).GetAsync(context.RequestAborted)
             ?? throw new NotFoundException($"Model '{model}' was not found.");
         var version = ModelRoutes.NumberOf(snapshot, reference);
+        // The audited path may only say "latest".
+        AuditTrail.Note(context, $"version {version}");
         return snapshot.HasVersion(version)
             ? version
             : throw new NotFoundException(snapshot.ExplainNotServable(version));

@@ -106,6 +106,11 @@ internal sealed partial class ModelGrain
         )
             throw new ConflictException(
                 $"'{caller}' proposed {Name}@{version}, so someone else must approve it."
+                    + (
+                        state.Review.Owner == caller
+                            ? $" Because '{caller}' is also the model's only approver, run 'oml model decline {Name}@{version}' and have someone else run 'oml model propose {Name}@{version}'. You can then approve their proposal."
+                            : ""
+                    )
             );
 
         return await CommitReviewAsync(

@@ -91,7 +91,8 @@ internal sealed partial class ModelGrain(
             decision = decision with
             {
                 Promoted = false,
-                Reason = $"{decision.Reason}. The version is awaiting approval",
+                Reason =
+                    $"the version is awaiting approval ('oml model approve {id}'). Automatic checks: {decision.Reason}",
             };
         }
         CheckAliasLimit(decision?.Promoted == true ? decision.Alias : null);
@@ -229,11 +230,21 @@ internal sealed partial class ModelGrain(
                 $"version {version.Id.Version} is incompatible with existing callers",
                 version.RegisteredBy
             );
-        if (pending.Proposal is { } proposal)
-            next = Propose(next, version.Id.Version, proposal, version.RegisteredBy);
 
         AuditEntry? auditEntry = null;
-        if (version.Promotion is { Promoted: true } promotion)
+        if (pending.Proposal is { } proposal)
+        {
+            auditEntry = await audit.AskAsync(
+                "promotion",
+                "model.propose",
+                $"model/{Name}",
+                $"version {version.Id.Version} (registered by {version.RegisteredBy}): {proposal}",
+                $"promotion/{version.Id}",
+                cancellationToken
+            );
+            next = Propose(next, version.Id.Version, proposal, version.RegisteredBy);
+        }
+        else if (version.Promotion is { Promoted: true } promotion)
         {
             auditEntry = await audit.AskAsync(
                 "promotion",
@@ -276,7 +287,7 @@ internal sealed partial class ModelGrain(
         }
         catch (UnavailableException error)
         {
-            // The version is registered and the alias has moved, so do not fail. The audit entry keeps the status "asked".
+            // The change is already committed, so do not fail. The audit entry keeps the status "asked".
             LogUnrecorded(auditEntry.Request, error);
         }
     }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
@@ -95,7 +96,7 @@ public sealed class PromoteWork(
             ask.Alias == PromotionPolicy.ChampionAlias
             && await AwaitsAsync(found, work.Id, stop) is { } why
         )
-            return found with { IsPromoted = false, Reason = $"{found.Reason}. {why}" };
+            return found with { IsPromoted = false, Reason = why };
         // It was compared with the one that had it then, or with none; whoever moved it meanwhile had a reason.
         if (
             ask.Against is null
@@ -108,11 +109,12 @@ public sealed class PromoteWork(
         if (ask.Canary is { } canary && there is not null)
             return await rollout.RunAsync(work, found, canary, stop);
 
+        var submitter = await GetSubmitterAsync(work.Id, stop);
         var entry = await audit.AskAsync(
             "promotion",
             "model.alias.move",
             $"model/{found.Model.Name}",
-            $"{ask.Alias}: {(there is null ? "no version" : $"version {there}")} -> version {found.Model.Version} (task {work.Id}): {found.Reason}",
+            $"{ask.Alias}: {(there is null ? "no version" : $"version {there}")} -> version {found.Model.Version} (task {work.Id}, submitted by {submitter}): {found.Reason}",
             $"work/{work.Id}",
             stop
         );
@@ -125,7 +127,7 @@ public sealed class PromoteWork(
                     Alias = ask.Alias,
                     Version = found.Model.Version,
                     Expected = there ?? 0,
-                    Reason = Short(found.Reason),
+                    Reason = Short($"submitted by {submitter}: {found.Reason}"),
                     By = $"work/{work.Id}",
                 },
                 stop
@@ -156,7 +158,7 @@ public sealed class PromoteWork(
                 Model = id,
                 Alias = ask.Alias,
                 IsPromoted = true,
-                Reason = "the version already has the alias",
+                Reason = Promotions.AlreadyHasAlias,
             };
 
         DatasetVersionId? dataset = ask.Dataset is null
@@ -347,13 +349,40 @@ public sealed class PromoteWork(
         var model = (await grain.GetAsync(stop))!;
         if (model.MayServe(version))
             return null;
-        if (
-            model.Proposals.FirstOrDefault(proposal => proposal.Version == version) is
-            { IsApproved: false } declined
-        )
-            return $"{declined.DecidedBy} declined the promotion{(declined.DecisionReason.Length > 0 ? $": {declined.DecisionReason}" : "")}";
-        await grain.ProposeAsync(version, Short(found.Reason), $"work/{id}", stop);
-        return $"The version is awaiting approval: 'oml model approve {found.Model}'";
+
+        var checks = $"Automatic checks: {found.Reason}";
+        var proposal = model.Proposals.FirstOrDefault(each => each.Version == version);
+        if (proposal is { IsApproved: false })
+            return $"{proposal.DecidedBy} declined the promotion{(proposal.DecisionReason.Length > 0 ? $": {proposal.DecisionReason}" : "")}. {checks}";
+        if (proposal is null)
+            await ProposeAsync(found, id, stop);
+        return $"the version is awaiting approval ('oml model approve {found.Model}'). {checks}";
+    }
+
+    /// <summary>Proposes the version in the name of the task's submitter, so that the submitter cannot approve it.</summary>
+    private async Task ProposeAsync(PromotedVersion found, string id, CancellationToken stop)
+    {
+        var (name, version) = (found.Model.Name, found.Model.Version);
+        var submitter = await GetSubmitterAsync(id, stop);
+        var entry = await audit.AskAsync(
+            "promotion",
+            "model.propose",
+            $"model/{name}",
+            $"version {version} (task {id}, submitted by {submitter}): {found.Reason}",
+            $"work/{id}",
+            stop
+        );
+        await grains
+            .GetGrain<IModelGrain>(name)
+            .ProposeAsync(version, Short($"task {id}: {found.Reason}"), submitter, stop);
+        await audit.DoneAsync(entry, CancellationToken.None);
+    }
+
+    private async Task<string> GetSubmitterAsync(string id, CancellationToken stop)
+    {
+        var task = await grains.GetGrain<IWorkGrain>(id).GetAsync(stop);
+        // An Orleans client without a token need not give a name.
+        return task?.Spec.SubmittedBy is { Length: > 0 } submitter ? submitter : "unknown";
     }
 
     private static string Short(string reason) =>

@@ -72,6 +72,7 @@ public sealed class ModelReports(
             Dataset = report.Dataset,
             TrainingDataset = report.TrainingDataset,
             Split = report.Split,
+            Rows = report.Rows,
             IsHeldOut = report.IsHeldOut,
             Metrics = report.Sections.ToDictionary(
                 section => section.Name,

@@ -74,6 +74,8 @@ public sealed class AutomaticReportTests : IAsyncLifetime
             (await OmlAsync("audit", "--actor", "rule promotion")).GetRawText()
         );
 
+        await The_submitter_of_a_promotion_is_audited_and_cannot_approve_it();
+
         async Task<JsonElement> DecideAsync(string rule)
         {
             var promotion = (await TrainAsync($", promotion: {{ when: ['{rule}'] }}")).GetProperty(
@@ -84,6 +86,45 @@ public sealed class AutomaticReportTests : IAsyncLifetime
             var task = promotion.GetProperty("reason").GetString()!.Split("oml work watch ")[1];
             await WaitForAsync(http, $"/api/v1/work/{task}");
             return (await OmlAsync("work", "watch", task)).GetProperty("result");
+        }
+    }
+
+    private async Task The_submitter_of_a_promotion_is_audited_and_cannot_approve_it()
+    {
+        var key = await OmlAsync("key", "create", "omar", "--role", "operator");
+        string[] omar = ["--api-key", key.GetProperty("secret").GetString()!];
+        await OmlAsync("model", "review", "m");
+
+        Assert.Contains("m@3 already has the alias 'champion'", await PromoteAsync(3, omar));
+        Assert.Contains("'champion': the version is awaiting", await PromoteAsync(2, omar));
+        var own = await CasesSilo.OmlAt(_url, ["model", "approve", "m@2", .. omar]);
+        Assert.Contains("'omar' proposed m@2, so someone else", own.Error);
+
+        await OmlAsync("model", "approve", "m@2");
+        await PromoteAsync(3, omar);
+        await OmlAsync("model", "approve", "m@2");
+
+        var log = (await CasesSilo.OmlAt(_url, "audit", "--subject", "model/m")).Done().Out;
+        Assert.Matches("model.propose .* done +version 2 .*submitted by omar", log);
+        Assert.Matches("local +model.alias.move .* done .*version 2 .proposed by omar", log);
+        Assert.Matches("model.alias.move .* done .*version 3 .*submitted by omar", log);
+        Assert.Matches("model.alias.move .* refused .*already applied", log);
+        Assert.Contains("submitted by omar", (await OmlAsync("model", "show", "m")).GetRawText());
+        Assert.Contains(
+            "try --subject model/churn",
+            (await CasesSilo.OmlAt(_url, "audit", "--subject", "churn")).Error
+        );
+
+        // Callers without a key cannot be distinguished, so they may approve their own proposals.
+        await TrainAsync("");
+        await PromoteAsync(4, []);
+        await OmlAsync("model", "approve", "m@4");
+
+        async Task<string> PromoteAsync(int version, string[] caller)
+        {
+            var file = await WriteAsync("p.yaml", $"{{ model: m@{version}, if: any }}");
+            string[] args = ["work", "submit", "promote", file, "--follow", .. caller];
+            return (await CasesSilo.OmlAt(_url, args)).Done().Out;
         }
     }
 

@@ -81,8 +81,8 @@ public sealed class ComparedVersionsTests(CasesSilo silo)
             "{ name: most, column: days, type: number, loss: { type: quantile, share: 0.9 } }",
             "trainer: { epochs: 1, optimizer: { type: sgd, learning_rate: 0.000001 } }"
         );
-        Assert.Contains(
-            "compared@1 was promoted to 'next': it beats compared@2",
+        Assert.Matches(
+            "compared@1 was promoted to 'next': it beats compared@2.*pinball loss reduced by",
             (
                 await SubmitAsync(
                     "promote",

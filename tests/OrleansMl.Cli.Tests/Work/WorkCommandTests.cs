@@ -49,6 +49,7 @@ public sealed class WorkCommandTests : IDisposable
 
         Assert.Equal(code, run.Code);
         Assert.Contains(line, run.Out);
+        Assert.True(terminal || run.Out.AsSpan().Count("has succeeded".AsSpan()) == 1, run.Out);
         Assert.Contains("tidy task, submitted by [red]ann at", run.Out);
         var requests = gateway.Requests.ToList();
         Assert.Equal("rows: 3", requests[0].Text);
@@ -136,6 +137,8 @@ public sealed class WorkCommandTests : IDisposable
         const string Result = """
             {"flow":"f","revision":1,"cause":"by hand","steps":[
               {"name":"train","phase":"succeeded","result":{"version":"m@2","promoted":false}},
+              {"name":"same","phase":"succeeded","reason":"the version already has the alias",
+               "result":{"model":"m@2","alias":"next","isPromoted":true}},
               {"name":"champion","phase":"succeeded","reason":"a tie",
                "result":{"model":"m@2","alias":"champion","isPromoted":false}}]}
             """;
@@ -153,6 +156,7 @@ public sealed class WorkCommandTests : IDisposable
         var run = await CliRun.Of(gateway, "work", "show", "w");
 
         Assert.Contains("train: succeeded: trained m@2\n", run.Out);
+        Assert.Contains("same: succeeded: 'next' stays at m@2", run.Out);
         Assert.Contains("champion: succeeded: m@2 was not promoted to 'champion': a tie", run.Out);
     }
 

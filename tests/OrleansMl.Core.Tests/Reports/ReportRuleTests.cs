@@ -88,12 +88,16 @@ public sealed class ReportRuleTests
                     ["small_groups_by_sex"] = 1,
                 },
             },
+            Dataset = new("hold", 1),
+            Split = "test",
+            Rows = 9,
         };
 
         var verdict = Evaluate($"performance.{metric} <= 0.05", report);
 
         Assert.Equal(holds, verdict.Holds);
         Assert.Contains("1 group of 'sex' had fewer than 20 rows and was left out", verdict.Reason);
+        Assert.Matches("only 9 test rows of hold@1.*'split: all'", verdict.Reason);
     }
 
     [Fact]

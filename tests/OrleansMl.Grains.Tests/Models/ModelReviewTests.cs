@@ -58,7 +58,11 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
         var model = await SeeAsync();
 
         Assert.False(version.Promotion!.Promoted);
-        Assert.Contains("is awaiting approval", version.Promotion.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("the version is awaiting approval", version.Promotion.Reason);
+        Assert.Contains(
+            shared.Cluster.Audit.Records,
+            record => record.Action == "model.propose" && record.Subject == $"model/{_model}"
+        );
         Assert.Equal(1, model.Aliases["champion"]);
         Assert.Equal(2, Assert.Single(model.Proposals).Version);
         var other = await Assert.ThrowsAsync<ConflictException>(() => DecideAsync(2, false, "bob"));
@@ -66,6 +70,10 @@ public sealed class ModelReviewTests(SharedCluster shared) : IClassFixture<Share
         await DecideAsync(2, false, "ann");
         Assert.Equal(VersionStage.Experiment, (await SeeAsync()).StageOf(2));
         await Assert.ThrowsAsync<ConflictException>(() => DecideAsync(2, true, "ann"));
+
+        await Model.ProposeAsync(2, "", "ann", GrainCluster.Cancel);
+        var own = await Assert.ThrowsAsync<ConflictException>(() => DecideAsync(2, true, "ann"));
+        Assert.Contains("oml model decline", own.Message, StringComparison.Ordinal);
     }
 
     private async Task<ModelSnapshot> SeeAsync() => (await Model.GetAsync(GrainCluster.Cancel))!;
