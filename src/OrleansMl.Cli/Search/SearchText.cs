@@ -95,7 +95,10 @@ internal static class SearchText
 
     private static string DescribeModel(SearchState state)
     {
-        var model = state.Chosen.Count > 1 ? $"ensemble of {state.Chosen.Count}" : "best trial";
+        var model =
+            state.Chosen.Count == 1
+                ? $"trial {state.Chosen.Keys.Single()}"
+                : $"ensemble of {state.Chosen.Count}";
         // If time was short, its score is not comparable with those of the trials.
         var hasOneFold = state.Folds > 1 && state.Spread.Values.All(spread => spread == 0);
         return hasOneFold ? $"{model}, scored on one fold" : model;

@@ -22,8 +22,14 @@ internal static class CheckText
         );
         if (check.Inputs.Count > MostFeatures)
             session.Line($"and {Plurals.Count(check.Inputs.Count - MostFeatures, "more input")}");
+
+        var widths =
+            $"{TextFormat.Count(check.Inputs.Sum(f => (long)f.Width))} input values, {TextFormat.Count(check.Outputs.Sum(f => (long)f.Width))} output values";
+        // The size of trees is only known after training.
         session.Line(
-            $"network: {TextFormat.Count(check.Inputs.Sum(f => (long)f.Width))} input values, {TextFormat.Count(check.Outputs.Sum(f => (long)f.Width))} output values, {TextFormat.Count(check.Parameters)} trainable parameters"
+            check.Parameters == 0
+                ? $"model: {widths}"
+                : $"network: {widths}, {TextFormat.Count(check.Parameters)} trainable parameters"
         );
         RunText.Notes(session, check.Notes);
         session.Line("");

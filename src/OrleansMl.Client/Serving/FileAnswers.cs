@@ -20,7 +20,7 @@ public sealed class FileAnswers : IDisposable
     /// </summary>
     public Stream Content { get; }
 
-    /// <summary>Human-readable notes on how the file was parsed, such as the separator and the decimal mark.</summary>
+    /// <summary>Human-readable notes on how the file was parsed, such as the separator and the decimal mark. For CSV output, they also say what the probability columns mean.</summary>
     public IReadOnlyList<string> Reading =>
         _response.Headers.TryGetValues(ReadingHeader, out var values)
             ? Uri.UnescapeDataString(string.Concat(values))

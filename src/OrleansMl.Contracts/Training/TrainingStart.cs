@@ -34,7 +34,7 @@ public sealed record TrainingStart
     /// <summary>
     /// Whether the run reuses the earlier model's input types instead of inferring them again from the data. Explicitly configured types
     /// are not affected. Release 0.2.0 always infers the types. This property is therefore false if a 0.2.0 silo submitted the run or
-    /// might resume it.
+    /// might resume it. If it is true, the run also inherits the tree settings that its configuration omits.
     /// </summary>
     [Id(12)]
     public bool KeepsInputTypes { get; init; }

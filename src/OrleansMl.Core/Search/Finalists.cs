@@ -53,6 +53,15 @@ internal static class Finalists
             ],
         };
 
+    /// <summary>Adds a note on why the final model is a single trial other than the best one.</summary>
+    public static SearchState NotePassedOver(SearchState state, SearchTrial best, SearchTrial chosen, bool isLate)
+    {
+        var note = isLate
+            ? $"Trial {best.Number} ({best.Space}) scored best, but there was no time left to train it on all rows. Increase the budget."
+            : $"Trial {best.Number} ranks first, but trial {chosen.Number} became the final model. The search selects ensemble members by their {(state.HasNumbers ? "error" : "log loss")} over all scored rows, and it selected only trial {chosen.Number}. To get the top-ranked trial, set 'ensemble: 1' in the search document.";
+        return state with { Notes = [.. state.Notes, note] };
+    }
+
     private static double StandardDeviation(IReadOnlyList<double> scores)
     {
         if (scores.Count < 2)

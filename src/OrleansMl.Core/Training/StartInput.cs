@@ -23,6 +23,6 @@ public sealed record StartInput
     /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
     public bool IsCrossValidated { get; init; }
 
-    /// <summary>Whether inferred inputs keep the types that they have in the version. False for runs that release 0.2.0 submitted or may resume.</summary>
+    /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>
     public bool KeepsInputTypes { get; init; }
 }

@@ -92,7 +92,7 @@ internal sealed class FoldPlan
             notes.Add(
                 config.Group is null
                     ? $"Cross-validated by time: each fold is scored by a model trained on rows with an earlier '{config.Time}'."
-                    : $"Cross-validated by time and group: rows are grouped by '{config.Group}', and the groups are ordered by their earliest value of '{config.Time}'. Each fold is scored by a model trained only on groups that come earlier in this order."
+                    : $"Cross-validated by time and group: rows are grouped by '{config.Group}', and each group starts at its earliest '{config.Time}'. Each fold is scored by a model trained on other groups that start earlier or at the same time. If the groups overlap in time, the scores measure performance on new groups, not on future rows."
             );
         else if (config.Group is not null)
             notes.Add(

@@ -27,12 +27,14 @@ internal sealed class OutOfFoldPredictions
     private readonly FoldPlan _folds;
     private readonly IReadOnlyList<OutputBaseline> _baselines;
     private readonly float[][] _values;
+    private readonly bool[] _tunesThreshold;
     private IReadOnlyList<HeadPlan> _heads;
 
     public OutOfFoldPredictions(IReadOnlyList<HeadPlan> heads, SplitTable table, FoldPlan folds)
     {
         (_heads, _table, _folds) = (heads, table, folds);
         _baselines = TargetBaselines.Of(heads, table);
+        _tunesThreshold = [.. heads.Select(head => head.ThresholdGoal is not null)];
         _values =
         [
             .. heads.Select(head => new float[table.Rows * Math.Max(1, head.Classes.Count)]),
@@ -70,7 +72,7 @@ internal sealed class OutOfFoldPredictions
         for (var fold = 0; fold < folds; fold++)
             AddTo(fold, metrics);
 
-        var tuned = ThresholdTuning.Tune(model, metrics, "out-of-fold predictions");
+        var tuned = ThresholdTuning.Tune(model, metrics, "pooled out-of-fold predictions");
         _heads = tuned.Heads;
         return tuned;
     }
@@ -117,7 +119,7 @@ internal sealed class OutOfFoldPredictions
         );
     }
 
-    /// <summary>Returns a note for each target column that has only one class in any of the first folds.</summary>
+    /// <summary>Returns a note for each target column that has only one class in any of the first folds, or that has a tuned threshold.</summary>
     public IEnumerable<string> NotesOn(int folds) =>
         Enumerable
             .Range(0, _heads.Count)
@@ -169,10 +171,12 @@ internal sealed class OutOfFoldPredictions
     private string? NoteOn(int head, int folds)
     {
         var count = CountOneClassFolds(head, folds);
-        if (count == 0)
-            return null;
-
         var name = _heads[head].Column;
+        if (count == 0)
+            return folds > 1 && _tunesThreshold[head]
+                ? $"The cross-validation scores of '{name}' are means over the folds, so they can differ from the pooled precision and recall reported for its decision threshold."
+                : null;
+
         return HasOneClass(head, Enumerable.Range(0, folds).SelectMany(_folds.HeldOut))
             ? $"The target '{name}' has the same class in all scored rows, so the cross-validation scores do not show whether the model can tell the classes apart. Score more folds, or add rows of the other classes."
             : $"In {count} of the {folds} scored folds, the target '{name}' has only one class. Precision, recall and F1 are therefore computed from all folds' predictions together, instead of being averaged over the folds.";

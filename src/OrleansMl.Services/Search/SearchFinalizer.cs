@@ -50,19 +50,11 @@ public sealed class SearchFinalizer(
             (left + (ask.Budget * Tolerance)).TotalSeconds
             - FinalTrainingCost.OverheadSeconds(state, ask.Budget);
         var chosen = await selection.SelectInTimeAsync(ranked, state, seconds, cancellationToken);
-        if (
-            chosen is [var (only, _)]
-            && only != ranked[0]
-            && selection.FinalSeconds([ranked[0]], folds: 1) > seconds
-        )
-            state = state with
-            {
-                Notes =
-                [
-                    .. state.Notes,
-                    $"Trial {ranked[0].Number} ({ranked[0].Space}) scored best, but there was no time left to train it on all rows. Increase the budget.",
-                ],
-            };
+        if (chosen is [var (only, _)] && only != ranked[0])
+        {
+            var isLate = selection.FinalSeconds([ranked[0]], folds: 1) > seconds;
+            state = Finalists.NotePassedOver(state, ranked[0], only, isLate);
+        }
 
         state = Finalists.NoteUnfinished(state, chosen.Select(choice => choice.Trial));
         var members = chosen

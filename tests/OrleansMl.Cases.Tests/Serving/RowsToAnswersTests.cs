@@ -144,6 +144,10 @@ public sealed class RowsToAnswersTests(CasesSilo silo)
             lines[4]
         );
         Assert.StartsWith("C2,11,,right,", lines[5]);
+        Assert.Contains(
+            "'predicted_side_probability' is the probability of each row's predicted class",
+            answered.Error
+        );
         Assert.Contains("5 rows, 1 without a prediction", answered.Error);
         Assert.Contains("training never saw 'Z9' in 'code' (1 row)", answered.Error);
 

@@ -73,11 +73,8 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
             $"{{ model: {name}, dataset: {name}, input_features: [{{ name: debt, type: number }}], output_features: [{{ name: {target}, type: {type}, threshold: {threshold} }}], {model} }}"
         );
 
-        var test = (await silo.Oml("train", config, "--follow", "--json"))
-            .Done()
-            .Json.GetProperty("evaluations")
-            .EnumerateArray()
-            .Last();
+        var run = (await silo.Oml("train", config, "--follow", "--json")).Done();
+        var test = run.Json.GetProperty("evaluations").EnumerateArray().Last();
         var stored = (
             await silo.Http.GetFromJsonAsync<JsonElement>($"api/v1/models/{name}/versions/1", Token)
         )
@@ -97,6 +94,7 @@ public sealed class ImbalancedTargetTests(CasesSilo silo)
 
         var value = stored.GetProperty("value").GetSingle();
         Assert.InRange(value, 0.02, 0.45);
+        Assert.Equal(kind == "ensemble", run.Out.Contains("are means over the folds"));
         Assert.Contains("groups", test.GetProperty("intervalMethod").GetString());
         Assert.Equal(
             test.GetProperty("intervalMethod").GetString(),

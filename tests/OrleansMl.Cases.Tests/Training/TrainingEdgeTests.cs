@@ -179,6 +179,7 @@ public sealed partial class TrainingEdgeTests(CasesSilo silo)
     public async Task Trees_take_a_new_column_and_forbidden_constraints_are_rejected()
     {
         await ImportAsync("w", "wide.csv");
+        Assert.DoesNotContain("network:", (await TrainAsync("wide.yaml", "--check")).Done().Out);
         (await TrainAsync("wide.yaml")).Done();
 
         var grown = await TrainAsync("wide-new-column.yaml");

@@ -240,6 +240,16 @@ public sealed class AnytimeSearchTests
         );
     }
 
+    [Theory]
+    [InlineData(true, "Increase the budget")]
+    [InlineData(false, "set 'ensemble: 1'")]
+    public void A_note_says_how_to_get_a_best_trial_that_was_passed_over(bool isLate, string advice)
+    {
+        var state = Finalists.NotePassedOver(State(), Trial(1, "trees"), Trial(2, "trees"), isLate);
+
+        Assert.Contains(advice, Assert.Single(state.Notes), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_rival_is_the_best_trial_of_the_same_space_that_has_certainly_ended()
     {

@@ -96,6 +96,34 @@ public sealed class LeakageChecksTests : IDisposable
     }
 
     [Fact]
+    public async Task Splits_of_panel_data_are_reported_if_they_share_groups_or_periods()
+    {
+        string[] lines =
+        [
+            "day,country,batch,x,y",
+            .. Draw(
+                1_000,
+                row =>
+                    $"{DateTime.UnixEpoch.AddDays(row / 20):yyyy-MM-dd},c{row % 20},{row / 30},{_random.NextDouble()},{(row / 1_000.0) + _random.NextDouble()}"
+            ),
+        ];
+        const string Folds = ", cross_validation: { folds: 3, group: country }";
+
+        Assert.Equal(
+            [TrainingWarningCodes.TemporalLeakage, TrainingWarningCodes.GroupLeakage],
+            await CodesAsync(new SplitPolicy(), Folds)
+        );
+        Assert.Equal(
+            [TrainingWarningCodes.TemporalLeakage],
+            await CodesAsync(new SplitPolicy { Time = "day", Group = "country" }, Folds)
+        );
+        Assert.Empty(await CodesAsync(new SplitPolicy { Time = "day", Group = "batch" }, ""));
+
+        async Task<IEnumerable<string>> CodesAsync(SplitPolicy splits, string keys) =>
+            (await CheckAsync(lines, "number", splits, keys)).Select(warning => warning.Code);
+    }
+
+    [Fact]
     public async Task Duplicated_rows_are_reported_as_overlap_and_coinciding_rows_are_not()
     {
         var measured = Draw(
@@ -137,7 +165,8 @@ public sealed class LeakageChecksTests : IDisposable
     private async Task<IReadOnlyList<TrainingWarning>> CheckAsync(
         IEnumerable<string> lines,
         string type,
-        SplitPolicy? splits = null
+        SplitPolicy? splits = null,
+        string keys = ""
     )
     {
         var request = new DatasetImportRequest
@@ -150,7 +179,7 @@ public sealed class LeakageChecksTests : IDisposable
         var job = new AttemptInput
         {
             Config =
-                $"{{ model: m, dataset: d, input_features: {{ text: true }}, output_features: [{{ name: y, type: {type} }}], model_type: trees }}",
+                $"{{ model: m, dataset: d, input_features: {{ text: true }}, output_features: [{{ name: y, type: {type} }}], model_type: trees{keys} }}",
             Dataset = dataset,
             ShardPaths =
             [

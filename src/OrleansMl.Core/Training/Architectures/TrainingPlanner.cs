@@ -79,6 +79,7 @@ public static class TrainingPlanner
         StartRules.Check(listed, dataset, start, reading);
         DeclaredStatistics.RequireDeclared(listed, dataset, reading);
         PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
+        (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
         var (completed, chosen) = dataDecides
             ? AutomaticSettings.Decide(listed, dataset, start)
             : (listed, []);
@@ -106,7 +107,7 @@ public static class TrainingPlanner
             plan = plan! with
             {
                 CrossValidation = folds,
-                Chosen = [.. inputs, .. chosen, .. plan!.Chosen],
+                Chosen = [.. inputs, .. inherited, .. chosen, .. plan!.Chosen],
                 Notes =
                 [
                     .. config.Privacy is null ? [] : plan.Notes,
@@ -120,6 +121,7 @@ public static class TrainingPlanner
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),
+                    .. start is null ? [] : InheritedTreeSettings.Notes(inherited, start),
                     .. start is null ? [] : StartNotes.OfSeenRows(start, dataset),
                 ],
             };

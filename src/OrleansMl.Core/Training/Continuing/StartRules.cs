@@ -38,7 +38,9 @@ internal static class StartRules
             reading.ReportKey(
                 "",
                 "start_from",
-                $"{start.Version} {(start.Plan.Trees is null ? "is a neural network, so it cannot warm-start boosted trees" : "is a boosted tree model, so it cannot warm-start a neural network")}; choose another version, or change model_type."
+                start.Plan.Trees is null
+                    ? $"{start.Version} is a neural network, so it cannot warm-start boosted trees; choose another version, or change model_type."
+                    : $"{start.Version} is a boosted tree model; set 'model_type: trees' to fine-tune it. The model type is not inherited, and defaults to a neural network."
             );
         if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
             reading.ReportKey(

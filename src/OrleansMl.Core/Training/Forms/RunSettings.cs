@@ -133,6 +133,11 @@ public sealed record RunSettings(
         return config.ModelType switch
         {
             ModelKind.Ensemble => [],
+            // Omitted tree settings come from the start version, not from the defaults.
+            ModelKind.Trees when config.StartFrom is not null =>
+            [
+                ("trainer.seed", Text(trainer.Seed)),
+            ],
             ModelKind.Trees =>
             [
                 ("trees.num_iterations", Text(trees.NumIterations)),

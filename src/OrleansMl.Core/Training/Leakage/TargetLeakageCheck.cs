@@ -12,7 +12,7 @@ internal static class TargetLeakageCheck
 
     /// <summary>The fix for a feature that a feature view computes from labels.</summary>
     public const string FeatureFix =
-        "A feature that aggregates past labels must not include the label being predicted, so its time window must end before that label arrives. Either set a gap in the feature view (for example 'gap: 1d'), or set 'available_at' to the column that records when each label arrived.";
+        "A feature that aggregates past labels must not include the label being predicted, so its time window must end before that label arrives. Make sure that the feature's 'gap' is at least as long as a label takes to arrive, or set 'available_at' to the column that records when each label arrived.";
 
     public static IReadOnlyList<TrainingWarning> Run(CheckedData data, RowSample sample)
     {
@@ -88,7 +88,7 @@ internal static class TargetLeakageCheck
     private static string FixOf(CheckedData data, DatasetColumn column, InputView view)
     {
         if (column.Feature is not null)
-            return FeatureFix;
+            return $"If '{column.Name}' is known at prediction time, such as an earlier value of a slowly changing target, the feature is legitimate and you can ignore this warning. {FeatureFix}";
 
         var remove =
             $"If '{column.Name}' is not known at prediction time, the scores will not hold in production. Remove the column from input_features, or pass it to 'oml auto --except'.";

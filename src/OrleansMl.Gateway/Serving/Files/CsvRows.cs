@@ -37,6 +37,15 @@ internal sealed class CsvRows : IRowFormat
 
     public string ContentType => "text/csv; charset=utf-8";
 
+    /// <summary>Says what the probability columns mean, because their names are the same for binary and categorical outputs.</summary>
+    public IEnumerable<string> DescribeProbabilities() =>
+        from column in _answers.Zip(_names.Skip(_inputs.Columns.Count - _inputs.Written))
+        group column.Second by column.First.DescribeProbability(_signature) into names
+        where names.Key is not null
+        select names.Count() == 1
+            ? $"'{names.First()}' is the probability of {names.Key}"
+            : $"{names.Count()} columns, such as '{names.First()}', hold the probability of {names.Key}";
+
     public void WriteHead(IBufferWriter<byte> target)
     {
         for (var i = 0; i < _names.Count; i++)

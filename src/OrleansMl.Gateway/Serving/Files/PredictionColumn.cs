@@ -35,6 +35,17 @@ internal sealed class PredictionColumn
     /// <summary>Whether to take the last output of its name: an input named <c>value</c> or <c>base</c> has an earlier one.</summary>
     private bool TakesLast { get; init; }
 
+    /// <summary>Returns what the column is the probability of; null if it is not a probability.</summary>
+    public string? DescribeProbability(ModelSignature signature)
+    {
+        if (_isProbability)
+            return "each row's predicted class, not of one fixed class";
+
+        return signature.Outputs.Any(o => o.Datatype == "BOOL" && $"{o.Name}_probability" == _output)
+            ? "true, even in rows where false is predicted"
+            : null;
+    }
+
     /// <summary>The columns of a model's answers.</summary>
     public static IReadOnlyList<PredictionColumn> Of(ModelSignature signature) =>
         signature.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)

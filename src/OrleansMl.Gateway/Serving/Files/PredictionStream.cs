@@ -25,7 +25,7 @@ internal sealed class PredictionStream(
     TimeProvider time
 )
 {
-    /// <summary>What was decided while the file was parsed, as percent-encoded lines.</summary>
+    /// <summary>What was decided while the file was parsed, and what the probability columns mean, as percent-encoded lines.</summary>
     public const string ReadingHeader = "X-Table-Reading";
 
     /// <summary>The <see cref="FeatureJoinSummary"/> of all rows, as percent-encoded JSON.</summary>
@@ -69,6 +69,9 @@ internal sealed class PredictionStream(
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
             : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null);
+        if (format is CsvRows csv)
+            table = table with { Reading = [.. table.Reading, .. csv.DescribeProbabilities()] };
+
         var route = await models.RouteAsync(
             new InferenceCall(version.Name, $"{version.Version}", Caller: "file"),
             aborted

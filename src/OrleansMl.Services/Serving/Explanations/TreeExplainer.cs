@@ -32,7 +32,7 @@ public sealed class TreeExplainer(IModelSource source, ILocalArtifacts artifacts
             || await ReadPlanAsync(record, cancellationToken) is not { Trees: not null } plan
         )
             throw new InvalidInputException(
-                $"model {version}: exact Shapley values are only available for boosted trees; use the method 'shapley-sampling'."
+                $"model {version}: exact Shapley values are only available for a single boosted tree model that was trained on the cluster; use the method 'shapley-sampling'. A search may combine several tree models into an ensemble; to get a single model, set 'ensemble: 1' in the search document."
             );
         using var lease = await artifacts.AcquireAsync(weights, cancellationToken);
         var file = SafetensorsFile.Read(lease.Path);

@@ -80,7 +80,7 @@ public sealed class StartRulesTests
         var start = new ModelStart("m@1", TrainingPlanner.Plan(Trees, customers).Model, null);
         Refuse(
             "",
-            "m@1 is a boosted tree model, so it cannot warm-start a neural network",
+            "m@1 is a boosted tree model; set 'model_type: trees'",
             "model_type: trees"
         );
         Refuse(
@@ -103,6 +103,38 @@ public sealed class StartRulesTests
             );
             Assert.Contains(message, error.Message, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public void Trees_inherit_omitted_settings_unless_the_previous_release_may_resume_the_run()
+    {
+        const string Trees = """
+            model: m
+            dataset: d
+            input_features: [{ name: age, type: number }]
+            output_features: [{ name: y, type: number }]
+            model_type: trees
+            """;
+        var dataset = Manifests.Of("d", Manifests.Number("age"), Manifests.Number("y"));
+        var tuned = TrainingPlanner.Plan(
+            $"{Trees}\ntrees: {{ num_iterations: 900, num_leaves: 4, lambda_l1: 1e-7, lambda_l2: 10, monotone_constraints: {{ age: 1 }} }}",
+            dataset
+        );
+        var start = new ModelStart("m@1", tuned.Model, null);
+        var config = TrainingConfigParser.Parse(
+            $"{Trees}\nstart_from: m@1\ntrees: {{ num_leaves: 31 }}"
+        );
+
+        var plan = TrainingPlanner.Plan(config, dataset, start: start with { KeepsInputTypes = true });
+
+        var expected = tuned.Model.Trees! with { NumIterations = 100, NumLeaves = 31 };
+        Assert.Equivalent(expected, plan.Model.Trees);
+        Assert.Equivalent(
+            expected,
+            TrainingConfigParser.Parse(CompletedConfiguration.Write(config, plan)).Trees
+        );
+        Assert.Contains("trees.lambda_l2 = 10", plan.Notes[^1], StringComparison.Ordinal);
+        Assert.Equal(0, TrainingPlanner.Plan(config, dataset, start: start).Model.Trees!.LambdaL2);
     }
 
     [Fact]
