@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using OrleansMl.Client;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Serving.Traffic;
 
 namespace OrleansMl.Cli.Models;
 
@@ -83,17 +81,7 @@ internal static class ModelAliasCommand
         int version
     )
     {
-        TrafficPolicy? traffic;
-        try
-        {
-            var serving = await session.Client.Models.GetServingAsync(model, session.Stopping);
-            traffic = serving.Policy.Traffic;
-        }
-        catch (OrleansMlException)
-        {
-            // The alias has moved, so the command must not fail.
-            return;
-        }
+        var traffic = (await ServingCommand.FindPolicyAsync(session, model))?.Traffic;
         if (traffic is null || (alias != "champion" && !traffic.Aliases.Contains(alias)))
             return;
 
@@ -108,7 +96,7 @@ internal static class ModelAliasCommand
             .ToList();
         if (others.Count > 0)
             session.Note(
-                $"note: The traffic policy still routes requests to version {string.Join(" and ", others)}. To remove the policy, run 'oml model traffic set {model} --none'."
+                $"note: The traffic policy still routes requests to version {string.Join(" and ", others)}. To stop that, run 'oml model traffic set {model} --none'."
             );
     }
 }

@@ -30,10 +30,17 @@ internal static class ModelWatchCommands
         );
         var model = Model(command);
         command.Examples("oml model alerts churn");
-        return command.Shows(
-            session => session.Client.Models.GetAlertsAsync(session.Get(model), session.Stopping),
-            Table
-        );
+        return command.Runs(async session =>
+        {
+            var name = session.Get(model);
+            var alerts = await session.Client.Models.GetAlertsAsync(name, session.Stopping);
+            session.Result(alerts, () => Table(session, alerts));
+
+            if (await ServingCommand.FindPolicyAsync(session, name) is { Watch: null })
+                session.Note(
+                    $"warning: model '{name}' is not monitored, so it raises no alerts. To monitor it, add a 'watch' section to its serving policy with 'oml model serving'."
+                );
+        });
     }
 
     private static Argument<string> Model(Command command) =>
@@ -67,7 +74,8 @@ internal static class ModelWatchCommands
             Quality(session, watch);
         if (watch.Alerts.Count > 0)
         {
-            session.Line(AlertText.Summarize(watch.Alerts));
+            foreach (var alerts in watch.Alerts.GroupBy(alert => alert.Version))
+                session.Line($"{watch.Model}@{alerts.Key}: {AlertText.Summarize(alerts)}");
             Table(session, watch.Alerts);
         }
     }

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
+using OrleansMl.Client;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Cli.Models;
 
@@ -44,15 +46,50 @@ internal static class ServingCommand
                 );
                 return ExitCodes.Done;
             }
+
+            var policy = await PolicyFile.ReadAsync(session, path);
+            var previous = await FindPolicyAsync(session, name);
             var set = await session.Client.Models.SetServingAsync(
                 name,
-                await PolicyFile.ReadAsync(session, path),
+                policy,
                 session.Get(expected),
                 session.Get(force),
                 session.Stopping
             );
             session.Result(set, $"{name}: revision {set.Revision}");
+            foreach (var section in LiveSections(previous).Except(LiveSections(policy)))
+                session.Note(
+                    $"warning: '{section}' is now turned off, because the file omits it and replaces the whole serving policy."
+                );
             return ExitCodes.Done;
         });
+    }
+
+    /// <summary>Reads a model's policy for a note. Returns null on failure, because a note must not fail its command.</summary>
+    public static async Task<ServingPolicy?> FindPolicyAsync(CliSession session, string model)
+    {
+        try
+        {
+            return (await session.Client.Models.GetServingAsync(model, session.Stopping)).Policy;
+        }
+        catch (OrleansMlException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Names the sections whose removal ends an experiment or monitoring.</summary>
+    private static IEnumerable<string> LiveSections(ServingPolicy? policy)
+    {
+        if (policy?.Traffic is { Split.Count: > 0 })
+            yield return "traffic.split";
+        if (policy?.Traffic?.Canary is not null)
+            yield return "traffic.canary";
+        if (policy?.Traffic?.Bandit is not null)
+            yield return "traffic.bandit";
+        if (policy?.Traffic?.Shadow is not null)
+            yield return "traffic.shadow";
+        if (policy?.Watch is not null)
+            yield return "watch";
     }
 }

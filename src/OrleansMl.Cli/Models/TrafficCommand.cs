@@ -73,7 +73,7 @@ internal static class TrafficCommand
         );
         var none = command.Option<bool>(
             "--none",
-            "Remove the traffic section from the model's serving policy. Requests then go to the version with the alias 'champion', or to the latest version if there is no champion."
+            "End any split, canary, bandit or shadow. Monitoring continues. Requests then go to the version with the alias 'champion', or to the latest version if there is no champion."
         );
         var force = command.Option<bool>(
             "--force",
@@ -124,6 +124,10 @@ internal static class TrafficCommand
                 };
             }
 
+            // Quality monitoring needs prediction IDs, which only a model with a traffic section issues.
+            if (traffic is null && now.Policy is { Watch.Quality: not null, Traffic: { } kept })
+                traffic = kept with { Split = [], Canary = null, Bandit = null, Shadow = null };
+
             var set = await session.Client.Models.SetServingAsync(
                 name,
                 now.Policy with
@@ -135,6 +139,10 @@ internal static class TrafficCommand
                 session.Stopping
             );
             session.Result(set, $"{name}: revision {set.Revision}");
+            if (session.Get(none) && traffic is not null)
+                session.Note(
+                    "note: requests now go to the champion, or to the latest version if there is no champion. Predictions still get IDs, because quality monitoring needs them."
+                );
         });
     }
 

@@ -60,16 +60,20 @@ internal static class TrafficText
             $"{comparison.Model}: {comparison.Candidate} compared with {comparison.Baseline} at confidence {TextFormat.Number(comparison.Confidence)}"
         );
         session.Table(
-            comparison.Metrics,
+            [.. comparison.Metrics.Select(ToDisplayUnit)],
             ("metric", m => m.Metric),
-            ("baseline", m => TextFormat.Number(m.Baseline)),
-            ("candidate", m => TextFormat.Number(m.Candidate)),
-            ("difference", m => TextFormat.Number(m.Difference)),
-            ("interval", m => $"{TextFormat.Number(m.Low)} to {TextFormat.Number(m.High)}"),
+            ("baseline", m => Estimate(m.Baseline)),
+            ("candidate", m => Estimate(m.Candidate)),
+            ("difference", m => Estimate(m.Difference)),
+            ("interval", m => $"{Estimate(m.Low)} to {Estimate(m.High)}"),
             ("p-value", m => Digits(m.PValue)),
             ("always-valid p", m => Digits(m.AlwaysValidPValue)),
-            ("significant", m => m.Significant ? "yes" : "no")
+            ("significant", m => m.Significant ? "yes" : "no"),
+            ("baseline n", m => TextFormat.Count(m.BaselineCount)),
+            ("candidate n", m => TextFormat.Count(m.CandidateCount))
         );
+        if (comparison.Metrics.Any(m => m.Metric == "error_rate"))
+            session.Line("error_rate counts failed requests, not wrong predictions.");
         session.Line(
             "Significance is based on the always-valid p-value, which stays reliable no matter how often you check it."
         );
@@ -78,7 +82,27 @@ internal static class TrafficText
         );
         if (comparison.Metrics.Any(m => m.Metric == "outcome"))
             session.Line(HigherIsBetter);
+        else
+            session.Note(
+                "warning: prediction quality was not compared, because each version needs at least 2 outcomes with a 'value'. Report them with 'oml feedback'. For metrics based on 'label' or 'actual', see 'oml model watch'."
+            );
     }
+
+    private static MetricComparison ToDisplayUnit(MetricComparison metric) =>
+        metric.Metric == "latency_seconds"
+            ? metric with
+            {
+                Metric = "latency_ms",
+                Baseline = metric.Baseline * 1000,
+                Candidate = metric.Candidate * 1000,
+                Difference = metric.Difference * 1000,
+                Low = metric.Low * 1000,
+                High = metric.High * 1000,
+            }
+            : metric;
+
+    private static string Estimate(double value) =>
+        Math.Abs(value) < 0.001 ? Digits(value) : TextFormat.Number(value);
 
     private static void Show(CliSession session, ShadowTally shadow)
     {

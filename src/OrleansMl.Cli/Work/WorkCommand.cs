@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Cli.Code;
+using OrleansMl.Client;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
@@ -26,13 +27,13 @@ internal static class WorkCommand
             One.Shows(
                 "show",
                 "Show a task.",
-                (session, work) => session.Client.Work.GetAsync(work, session.Stopping),
+                (session, work) => WithHintAsync(session.Client.Work.GetAsync(work, session.Stopping), "show", work),
                 WorkText.Show
             ),
             One.Runs(
                 "watch",
                 "Watch a task until it ends. Exit with code 1 if the task does not succeed.",
-                WorkFollower.FollowAsync
+                (session, work) => WithHintAsync(WorkFollower.FollowAsync(session, work), "watch", work)
             ),
             Submit(),
             One.Shows(
@@ -40,7 +41,7 @@ internal static class WorkCommand
                 "Cancel a task.",
                 async (session, work) =>
                 {
-                    var told = await session.Client.Work.CancelAsync(work, session.Stopping);
+                    var told = await WithHintAsync(session.Client.Work.CancelAsync(work, session.Stopping), "cancel", work);
                     return told.Phase is WorkPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
@@ -52,12 +53,28 @@ internal static class WorkCommand
             One.Shows(
                 "resume",
                 "Resume a failed or cancelled task from its latest checkpoint.",
-                (session, work) => session.Client.Work.ResumeAsync(work, session.Stopping),
+                (session, work) => WithHintAsync(session.Client.Work.ResumeAsync(work, session.Stopping), "resume", work),
                 Told
             ),
             LogsCommand.Build(),
             Get(),
         }.Examples("oml work ls", "oml work watch WORK", "oml work cancel WORK");
+
+    // Training runs wait in the same queue as tasks, so their IDs are easily taken for task IDs.
+    private static async Task<T> WithHintAsync<T>(Task<T> call, string verb, string id)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (OrleansMlException error) when (error.Code == OrleansMlErrorCodes.NotFound)
+        {
+            throw new NotFoundException(
+                $"{error.Message} If '{id}' is a training run, use 'oml runs {verb} {id}'.",
+                error
+            );
+        }
+    }
 
     private static Command List()
     {

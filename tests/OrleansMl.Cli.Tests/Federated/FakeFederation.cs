@@ -187,7 +187,7 @@ internal sealed class FakeFederation : IAsyncDisposable
         await FakeGateway.Json(context, Job());
     }
 
-    private FederatedJobSnapshot Job() =>
+    public FederatedJobSnapshot Job() =>
         new()
         {
             Spec = new FederatedSpec

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Client.Tests;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Federated;
 
 namespace OrleansMl.Cli.Tests.Federated;
 
@@ -118,6 +119,44 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Equal(0, run.Code);
         Assert.Equal(9, federation.Updates.Count);
         Assert.Equal(0, federation.AskedTwice);
+        // The fake reports the default quorum without enforcing it.
+        Assert.Contains("'devices' is 5, but the job's 'cohort.quorum' is 8", run.Error);
+    }
+
+    [Fact]
+    public async Task The_results_of_an_ended_job_come_with_a_warning()
+    {
+        await using var federation = await FakeFederation.StartAsync();
+        await RunAsync(federation, "seed: 4");
+
+        var run = await RunAsync(federation, "partition: { type: shards }");
+
+        Assert.Equal(0, run.Code);
+        Assert.Contains("nothing was simulated", run.Error);
+        Assert.DoesNotContain("participating", run.Out);
+    }
+
+    [Fact]
+    public async Task An_interrupted_job_continues_with_a_warning()
+    {
+        await using var federation = await FakeFederation.StartAsync();
+        var last = new RoundRecord { Round = 2, Phase = RoundPhase.Done };
+        var job = federation.Job() with { LastRound = last };
+        federation.Gateway.OnJson("POST", "/api/v1/federated/jobs", job);
+
+        var run = await RunAsync(federation, "seed: 4");
+
+        Assert.Contains("continues after round 2", run.Error);
+    }
+
+    [Fact]
+    public async Task More_devices_than_examples_are_rejected_in_plain_words()
+    {
+        await using var federation = await FakeFederation.StartAsync();
+
+        var run = await RunAsync(federation, "seed: 4", devices: Images + 1);
+
+        Assert.EndsWith("must be between 1 and 60.", run.Error.TrimEnd());
     }
 
     [Fact]

@@ -53,6 +53,7 @@ public sealed class ModelCommandTests : IDisposable
             clearedAt = "2026-01-01T00:05:00Z",
         };
         gateway.OnJson("GET", "/api/v1/models/churn/alerts", new object[] { alert, cleared });
+        gateway.OnJson("GET", "/api/v1/models/churn/serving", new { model = "churn", revision = 1, policy = new { } });
         gateway.OnJson(
             "GET",
             "/api/v1/models/churn/watch",
@@ -100,7 +101,9 @@ public sealed class ModelCommandTests : IDisposable
         Assert.Contains("reference data: people@1", watch.Out);
         Assert.Matches("age +5 +1 +41.5 +0.5000 +0.2500", watch.Out);
         Assert.Contains("Output 'y' is not compared.", watch.Out);
+        Assert.Contains("churn@2: Alert inputs-moved", watch.Out);
         Assert.Equal(0, alerts.Code);
+        Assert.Contains("'churn' is not monitored", alerts.Error);
         Assert.Matches("inputs-moved +2 +Psi +age +0.5 +0.25", alerts.Out);
         Assert.Contains("0.01 (when cleared)", alerts.Out);
     }

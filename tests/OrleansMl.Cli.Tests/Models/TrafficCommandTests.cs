@@ -102,6 +102,58 @@ public sealed class TrafficCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_comparison_without_outcomes_says_that_quality_was_not_compared()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        gateway.OnJson(
+            "GET",
+            "/api/v1/models/fashion/traffic/comparison",
+            JsonSerializer.Deserialize<JsonElement>(
+                """
+                {"model":"fashion","experiment":3,"baseline":6,"candidate":7,"confidence":0.95,"metrics":[
+                {"metric":"error_rate","test":"z","baselineCount":90,"candidateCount":12,"baseline":0,"candidate":0,"difference":0,
+                "low":0,"high":0,"statistic":0,"pValue":1,"alwaysValidPValue":1,"significant":false},
+                {"metric":"latency_seconds","test":"Welch t","baselineCount":90,"candidateCount":12,"baseline":0.00022,"candidate":0.00021,
+                "difference":-1e-5,"low":-2e-5,"high":2e-8,"statistic":-1.9,"pValue":0.06,"alwaysValidPValue":1,"significant":false}]}
+                """
+            )
+        );
+
+        var run = await CliRun.Of(gateway, "model", "traffic", "compare", "fashion");
+
+        Assert.Matches("latency_ms +0.22 +0.21 +-0.01 +-0.02 to 2E-05 .* no +90 +12", run.Out);
+        Assert.Contains("error_rate counts failed requests", run.Out);
+        Assert.Contains("quality was not compared", run.Error);
+    }
+
+    [Fact]
+    public async Task Ending_a_split_keeps_quality_monitoring_and_a_file_warns_of_what_it_ends()
+    {
+        await using var gateway = await FakeGateway.StartAsync();
+        var serving = JsonSerializer.Deserialize<JsonElement>(
+            """
+            {"model":"fashion","revision":1,"policy":{"watch":{"quality":{}},
+            "traffic":{"split":[{"version":"2","weight":1}],"shadow":{"version":"3"},"aliases":["champion"]}}}
+            """
+        );
+        gateway
+            .OnJson("GET", "/api/v1/models/fashion/serving", serving)
+            .OnJson("PUT", "/api/v1/models/fashion/serving", serving);
+        var file = Path.Combine(_folder, "policy.json");
+        await File.WriteAllTextAsync(file, """{"watch":{}}""", TestContext.Current.CancellationToken);
+
+        await CliRun.Of(gateway, "model", "traffic", "set", "fashion", "--none");
+        var replaced = await CliRun.Of(gateway, "model", "serving", "fashion", file);
+
+        var sent = gateway.Requests.First(r => r.Method == "PUT").Text;
+        Assert.Contains("""{"split":[],"aliases":["champion"]""", sent);
+        Assert.Contains("\"quality\":{", sent);
+        Assert.DoesNotContain("\"version\"", sent);
+        Assert.Contains("'traffic.split' is now turned off", replaced.Error);
+        Assert.DoesNotContain("'watch'", replaced.Error);
+    }
+
+    [Fact]
     public async Task A_split_replaces_the_traffic_alone_and_only_what_was_read()
     {
         await using var gateway = await FakeGateway.StartAsync();

@@ -45,10 +45,12 @@ internal sealed class InProcessSilo : IAsyncDisposable
     /// <param name="settings">Further arguments of the silo's command line.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <param name="models">Its models, which give back what they get; null: all that there are.</param>
+    /// <param name="register">Registers further services.</param>
     public static async Task<InProcessSilo> StartAsync(
         string[] settings,
         CancellationToken cancellationToken,
-        IReadOnlyList<EchoModel>? models = null
+        IReadOnlyList<EchoModel>? models = null,
+        Action<IServiceCollection>? register = null
     )
     {
         NativeEnvironment.DisableOnnxRuntimeTelemetry();
@@ -78,7 +80,11 @@ internal sealed class InProcessSilo : IAsyncDisposable
             data,
             endpoints,
             new SiloIdentity(configuration.Silo.Name, 1, configuration.Silo.Labels),
-            builder => Adjust(builder, log)
+            builder =>
+            {
+                Adjust(builder, log);
+                register?.Invoke(builder.Services);
+            }
         );
         await SiloHost.PrepareDatabaseAsync(app, configuration, cancellationToken);
         await app.StartAsync(cancellationToken);

@@ -77,6 +77,10 @@ internal static class SimulateCommand
             ? await session.Client.Federated.GetAsync(running, session.Stopping)
             : await session.Client.Federated.SubmitAsync(definition, session.Stopping);
         FlText.Notes(session, job);
+        if (job.Phase >= FederatedJobPhase.Succeeded)
+            return await ShowEndedAsync(session, job.Spec.Name);
+
+        WarnAboutJob(session, spec, job);
         var signature = await FindSignatureAsync(session, job);
         var classes = signature?.ClassLabels ?? [];
         if (signature is not null && spec.Data.Dataset is not null)
@@ -115,6 +119,34 @@ internal static class SimulateCommand
         else
             tally.Show(session);
         return code;
+    }
+
+    /// <summary>Shows the stored results. Submitting the same definition again returns the existing job instead of running it.</summary>
+    private static async Task<int> ShowEndedAsync(CliSession session, string job)
+    {
+        var code = await FlFollower.FollowAsync(session, job, eachChange: false, session.Stopping);
+        session.Result(new SimulationStatistics(), () => { });
+        session.Note(
+            $"warning: nothing was simulated, because job '{job}' had already ended. These results are from its earlier run. To simulate again, change 'name' in the job's file."
+        );
+        return code;
+    }
+
+    private static void WarnAboutJob(
+        CliSession session,
+        SimulationSpec spec,
+        FederatedJobSnapshot job
+    )
+    {
+        if (spec.Running is null && job.LastRound is { } last)
+            session.Note(
+                $"warning: job '{job.Spec.Name}' already exists and continues after round {last.Round}. To start from scratch, change 'name' in the job's file."
+            );
+
+        if (spec.Devices < job.Spec.Cohort.Quorum)
+            session.Note(
+                $"warning: 'devices' is {spec.Devices}, but the job's 'cohort.quorum' is {job.Spec.Cohort.Quorum}. No round can succeed unless other devices join. Raise 'devices', or lower the quorum in a job with a new name."
+            );
     }
 
     /// <summary>Puts the columns in the model's order, because devices feed the model by position.</summary>

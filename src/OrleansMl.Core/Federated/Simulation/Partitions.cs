@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Federated.Simulation;
@@ -168,9 +169,8 @@ public static class Partitions
     private static void Check(int there, long needed, string what = "examples")
     {
         if (needed < 1 || needed > there)
-            throw new ArgumentException(
-                $"Cannot split {there} {what} into {needed} partitions. The number of partitions must be between 1 and {there}.",
-                nameof(needed)
+            throw new InvalidInputException(
+                $"devices: Cannot split {there} {what} into {needed} partitions. The number of partitions must be between 1 and {there}."
             );
     }
 }

@@ -9,6 +9,7 @@ using Orleans.Hosting;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Trust.Projects;
@@ -29,6 +30,8 @@ public sealed class ProjectSilo : IAsyncLifetime
 
     internal HttpClient Http { get; } = new();
 
+    internal LastCallObserver Observer { get; } = new();
+
     internal IGrainFactory Grains => _client.Services.GetRequiredService<IGrainFactory>();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -45,7 +48,8 @@ public sealed class ProjectSilo : IAsyncLifetime
                 "true",
             ],
             Token,
-            []
+            [],
+            services => services.AddSingleton<IInferenceObserver>(Observer)
         );
         Admin = ClientOf(Root);
         foreach (var project in new[] { "a", "b" })

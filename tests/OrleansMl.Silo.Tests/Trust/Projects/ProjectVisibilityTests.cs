@@ -14,6 +14,28 @@ public sealed class ProjectVisibilityTests(ProjectSilo silo) : IClassFixture<Pro
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    [Theory]
+    [InlineData(AccessRole.Predictor, false)]
+    [InlineData(AccessRole.Trainer, true)]
+    public async Task Only_a_key_that_may_train_can_hide_rows_from_monitoring(
+        AccessRole role,
+        bool isUnmonitored
+    )
+    {
+        await ImportAsync("b.scored");
+        var key = await silo.CreateKeyAsync("b", role);
+        silo.Observer.Calls.Clear();
+
+        var (status, text) = await SendAsync(
+            key,
+            "POST /api/v1/models/b.scored/predict/file?name=rows.csv&unmonitored=true",
+            "x\n1.5\n"
+        );
+
+        Assert.True(status == 200, text);
+        Assert.Equal(isUnmonitored, silo.Observer.Calls["b.scored"].IsUnmonitored);
+    }
+
     [Fact]
     public async Task Listings_show_own_and_shared_resources_until_the_share_is_revoked()
     {
