@@ -104,7 +104,7 @@ internal static class ValidationCommands
         SetsVerdict(
             new Command(
                 "block",
-                "Block a dataset version from use in training and scoring. Later versions may have inherited the blocked rows. In that case, the command also creates a new version without those rows."
+                "Block a dataset version, so that training and scoring skip it unless you give its version number. Later versions may have inherited the blocked rows. In that case, the command also creates a new version without those rows."
             ).Examples("oml dataset block parcels@2 --reason 'the scale was broken'"),
             isBlocked: true
         );

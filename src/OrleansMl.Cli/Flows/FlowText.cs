@@ -52,6 +52,8 @@ internal static class FlowText
             session.Line(needs.Count == 0 ? step : $"{step}, after {string.Join(", ", needs)}");
         foreach (var time in check.Next)
             session.Line($"{TextFormat.Time(time)}  scheduled run");
+        foreach (var warning in check.Warnings)
+            session.Line($"warning: {warning}");
     }
 
     public static string Firing(ScheduleFiring firing) =>

@@ -39,11 +39,25 @@ public sealed record DataReport
     public IReadOnlyList<string> UncheckedColumns { get; init; } = [];
 
     /// <summary>
-    /// A note that explains why some columns were not checked for drift. It names up to ten of the <see cref="UncheckedColumns"/>. The note is null if
-    /// no columns were skipped.
+    /// The columns that changed too much for the <c>relation</c> check. They are listed only if the expectations name that check under
+    /// <c>block</c>.
     /// </summary>
-    public string? Note =>
-        UncheckedColumns.Count == 0
-            ? null
-            : $"not checked for drift: {string.Join(", ", UncheckedColumns.Take(MaxNamed).Select(name => $"'{name}'"))}{(UncheckedColumns.Count > MaxNamed ? " and others" : "")} (free text or identifiers, whose values rarely repeat)";
+    public IReadOnlyList<string> UncheckedRelations { get; init; } = [];
+
+    /// <summary>
+    /// A note that explains why some columns were not checked. It names up to ten of the <see cref="UncheckedColumns"/> and up to ten of
+    /// the <see cref="UncheckedRelations"/>. The note is null if both lists are empty.
+    /// </summary>
+    public string? Note => string.Join("; ", DescribeUnchecked()) is { Length: > 0 } note ? note : null;
+
+    private IEnumerable<string> DescribeUnchecked()
+    {
+        if (UncheckedColumns.Count > 0)
+            yield return $"not checked for drift: {Quote(UncheckedColumns)} (free text or identifiers, whose values rarely repeat)";
+        if (UncheckedRelations.Count > 0)
+            yield return $"not checked for relations to other columns: {Quote(UncheckedRelations)} (too different from the earlier rows)";
+    }
+
+    private static string Quote(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MaxNamed).Select(name => $"'{name}'")) + (names.Count > MaxNamed ? " and others" : "");
 }

@@ -8,4 +8,7 @@ public sealed record FlowCheck
 
     /// <summary>The next scheduled run times.</summary>
     public IReadOnlyList<DateTimeOffset> Next { get; init; } = [];
+
+    /// <summary>Likely mistakes that do not prevent saving the flow, such as a trigger for a dataset that does not exist.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }

@@ -24,6 +24,9 @@ public static class TrainingWarningCodes
     /// </summary>
     public const string DecisionThreshold = "decision_threshold";
 
+    /// <summary>The model was trained on rows of a blocked dataset version.</summary>
+    public const string BlockedData = "blocked_data";
+
     /// <summary>All warning codes. A promotion rule can refer only to the codes in this list.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
@@ -33,5 +36,6 @@ public static class TrainingWarningCodes
         TemporalLeakage,
         GroupLeakage,
         DecisionThreshold,
+        BlockedData,
     ];
 }

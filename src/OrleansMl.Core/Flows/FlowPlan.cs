@@ -111,14 +111,8 @@ public sealed partial class FlowPlan
         if (renamedKey is not null && step.With?.HasKey(renamedKey) == true)
             return true;
 
-        string[] names =
-        [
-            .. step.With?.Names ?? [],
-            .. step.ForEach?.Names ?? [],
-            .. planned.Condition?.Names ?? [],
-        ];
-        return names
-            .Select(name => name.Split('.')[0])
+        return planned
+            .References.Select(name => name.Split('.')[0])
             .Any(first => first is Parameters or Date && !flow.Steps.ContainsKey(first));
     }
 

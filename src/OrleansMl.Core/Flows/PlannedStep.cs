@@ -10,4 +10,9 @@ public sealed record PlannedStep(
     StepDocument Document,
     IReadOnlyList<string> Needs,
     StepCondition? Condition
-);
+)
+{
+    /// <summary>The values that the step refers to, such as <c>train.version</c>.</summary>
+    public IEnumerable<string> References =>
+        (Document.With?.Names ?? []).Union(Document.ForEach?.Names ?? []).Union(Condition?.Names ?? []);
+}

@@ -17,6 +17,7 @@ public sealed class ScheduleTimes
 
     private const int MaxCron = 100;
     private const int MaxZone = 100;
+    private const string CronosPreamble = "The given cron expression has an invalid format. ";
     private const int GapsLookedAt = 1_500;
 
     // Backwards the newest time is looked for in ever longer spans, so that a dense expression costs little and a rare one is found.
@@ -77,8 +78,10 @@ public sealed class ScheduleTimes
             }
             catch (CronFormatException error)
             {
-                problem =
-                    $"cron: expected five fields (minute, hour, day of month, month, day of week), got '{spec.Cron}': {error.Message}";
+                var fields = spec.Cron.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+                problem = fields.Length == 5
+                    ? $"cron: '{spec.Cron}' is invalid. {error.Message.Replace(CronosPreamble, "", StringComparison.Ordinal)}"
+                    : $"cron: expected five fields (minute, hour, day of month, month, day of week), got '{spec.Cron}': {error.Message}";
             }
         }
         return false;

@@ -16,6 +16,7 @@ public static class RowNotes
         {
             ColumnMatch = first.ColumnMatch ?? second.ColumnMatch,
             UnitWarnings = first.UnitWarnings ?? second.UnitWarnings,
+            BlockedDataWarning = first.BlockedDataWarning ?? second.BlockedDataWarning,
             Features = FeatureJoinSummary.Combine(first.Features, second.Features),
             UnansweredRows = first.UnansweredRows + second.UnansweredRows,
             Unanswered = [.. first.Unanswered.Concat(second.Unanswered).Take(JobNotes.MaxNamed)],
@@ -37,6 +38,8 @@ public static class RowNotes
     {
         if (notes is null)
             yield break;
+        if (notes.BlockedDataWarning is { } blocked)
+            yield return blocked;
         foreach (var warning in notes.UnitWarnings ?? [])
             yield return $"{warning}.";
         if (notes.ColumnMatch is { } match)

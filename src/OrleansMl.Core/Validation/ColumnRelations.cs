@@ -23,13 +23,37 @@ internal sealed class ColumnRelations(
     // Time grows with the square of the aspects that are looked at together: a wider table is taken part by part.
     private const int MostAspects = 400;
 
-    /// <summary>Those that stand out among some columns.</summary>
-    public IEnumerable<DataAnomaly> Compare(IReadOnlyList<int> places) =>
-        Math.Min(rows.Rows, before.Rows) < LeastRows
-            ? []
-            : Parts(places)
-                .SelectMany(part => Compare(part, TwoSampleTests.Alarm / places.Count))
-                .Take(MostNamed);
+    private const double LeastKeptVariance = 0.5;
+
+    /// <summary>Finds the columns that have lost their relation to the others.</summary>
+    /// <param name="sound">The columns without any other anomaly.</param>
+    /// <param name="drifted">Columns that have changed. Drift alone can weaken a relation, so only its complete loss counts for them.</param>
+    public IEnumerable<DataAnomaly> Compare(IReadOnlyList<int> sound, IReadOnlyList<int> drifted)
+    {
+        if (Math.Min(rows.Rows, before.Rows) < LeastRows)
+            return [];
+
+        var found = Find(sound, hasDrift: false).Take(MostNamed).ToList();
+        if (drifted.Count == 0)
+            return found;
+
+        var remaining = sound.Concat(drifted)
+            .ExceptBy(found.Select(anomaly => anomaly.Column), place => columns[place].Column.Name);
+        return found.Concat(Find([.. remaining.Order()], hasDrift: true)).Take(MostNamed);
+    }
+
+    /// <summary>Whether a column still varies about as much as before. Correlations vanish in a narrow range, such as one month's temperatures.</summary>
+    public bool KeepsSpread(int place)
+    {
+        var column = ColumnAspects.Of(place, columns[place], rows, before);
+        return Variance(before.Rows..) >= LeastKeptVariance * Variance(..before.Rows);
+
+        double Variance(Range range) =>
+            column.Values.Take(column.Told).Sum(aspect => Math.Pow(TensorPrimitives.StdDev<double>(aspect.AsSpan(range)), 2));
+    }
+
+    private IEnumerable<DataAnomaly> Find(IReadOnlyList<int> places, bool hasDrift) =>
+        Parts(places).SelectMany(part => Compare(part, TwoSampleTests.Alarm / places.Count, hasDrift));
 
     private IEnumerable<List<ColumnAspects>> Parts(IReadOnlyList<int> places)
     {
@@ -46,7 +70,7 @@ internal sealed class ColumnRelations(
         yield return part;
     }
 
-    private IEnumerable<DataAnomaly> Compare(List<ColumnAspects> part, double alarm)
+    private IEnumerable<DataAnomaly> Compare(List<ColumnAspects> part, double alarm, bool hasDrift)
     {
         // The column that has lost most explains what others lost with it: they are looked at again without it.
         while (part.Count > 1)
@@ -59,6 +83,7 @@ internal sealed class ColumnRelations(
             var lost = all.Select(one =>
                     LostRelation.Find(one.Column, one.Said[..one.Column.Told], before.Rows, alarm)
                 )
+                .Where(one => !hasDrift || (one is { IsComplete: true } && IsUnordered(one.Column.Column)))
                 .MaxBy(one => one?.Loss);
             var stray = all.SelectMany(one =>
                     UnexpectedMissingValues.Find(one.Column, one.Said, before.Rows)
@@ -69,7 +94,7 @@ internal sealed class ColumnRelations(
                 part.Remove(lost.Column);
                 yield return ToAnomaly(lost, part.MaxBy(other => Lost(lost.Column, other))!);
             }
-            else if (stray?.ByChance < alarm)
+            else if (!hasDrift && stray?.ByChance < alarm)
             {
                 part.Remove(stray.Column);
                 yield return ToAnomaly(stray);
@@ -78,6 +103,9 @@ internal sealed class ColumnRelations(
                 yield break;
         }
     }
+
+    // Two time series can move together for months and then part. Shuffled values follow no course over time.
+    private bool IsUnordered(int place) => !TimeOrder.IsAutocorrelated(rows, place);
 
     /// <summary>How much two columns have lost of what they shared.</summary>
     private double Lost(ColumnAspects one, ColumnAspects other) =>

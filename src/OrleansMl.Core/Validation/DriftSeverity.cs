@@ -7,7 +7,6 @@ namespace OrleansMl.Core.Validation;
 /// blocks only with the signature of a fault. Data without any sign of time is expected to keep its distribution.
 /// </summary>
 internal sealed class DriftSeverity(
-    DataExpectations expected,
     IReadOnlyList<CheckedColumn> columns,
     RowCounts rows,
     RowCounts before,
@@ -18,6 +17,7 @@ internal sealed class DriftSeverity(
     private const int ManyValues = 20;
     private const double MovedOn = 0.3;
     private const int LeastRows = 20;
+    private const int MostNamed = 5;
 
     /// <summary>Sets <see cref="DataAnomaly.Blocks"/> on the differences, and names the suspected fault in their text.</summary>
     public IEnumerable<DataAnomaly> Apply(IReadOnlyList<DataAnomaly> differences)
@@ -29,11 +29,7 @@ internal sealed class DriftSeverity(
                 .TakeWhile(column => column.Column.Name != difference.Column)
                 .Count();
             if (FindFault(difference, index) is { } fault)
-                yield return difference with
-                {
-                    Text = $"{difference.Text}. {fault}",
-                    Blocks = true,
-                };
+                yield return Explain(difference, index, fault) with { Blocks = true };
             else
                 yield return difference with
                 {
@@ -43,6 +39,27 @@ internal sealed class DriftSeverity(
                 };
         }
     }
+
+    private DataAnomaly Explain(DataAnomaly difference, int index, string fault)
+    {
+        if (difference.Kind is not AnomalyKind.Distribution || FindPlaceholder(index) is not { } placeholder || fault != AskAbout(placeholder))
+            return difference with { Text = $"{difference.Text}. {fault}" };
+
+        // A few placeholders hardly change a distribution, so the drift's text and examples would point at harmless rows.
+        var sample = rows.Sample;
+        return difference with
+        {
+            Text = $"'{difference.Column}' contains {placeholder}, but was never negative before. {fault}",
+            Examples = sample.Show(index, Enumerable.Range(0, sample.Rows).Where(row => sample[index][row] == placeholder)),
+        };
+    }
+
+    private double? FindPlaceholder(int index) =>
+        columns[index].Statistics.Minimum >= 0 && rows.CountsOf(index).Minimum is (-99 or -999 or -9_999 or -99_999) and var placeholder
+            ? placeholder
+            : null;
+
+    private static string AskAbout(double placeholder) => $"Is {placeholder} a placeholder for missing values?";
 
     private bool ShowsTime(int index)
     {
@@ -64,10 +81,11 @@ internal sealed class DriftSeverity(
     }
 
     /// <summary>Whether the document asks for this comparison: by its own distances, or by <c>strict</c>, which also holds the earlier range and values.</summary>
-    private bool IsWritten(DataAnomaly difference, CheckedColumn column) =>
+    private static bool IsWritten(DataAnomaly difference, CheckedColumn column) =>
         difference.Kind switch
         {
-            AnomalyKind.Distribution => expected.Distances != new DistanceLimits(),
+            // The comparison has recorded whether the exceeded limit is one that the document sets.
+            AnomalyKind.Distribution => difference.Blocks,
             AnomalyKind.Relation => false,
             _ => column.Expected.Strict,
         };
@@ -115,13 +133,8 @@ internal sealed class DriftSeverity(
             return $"The values {found.Describe()}: did the unit change?";
         if (HasMixedUnits(now, earlier))
             return "Some values are more than 10 times the previous maximum: are they in another unit?";
-        if (
-            column.Statistics.Minimum >= 0
-            && rows.CountsOf(index).Minimum
-                is (-99 or -999 or -9_999 or -99_999)
-                    and var placeholder
-        )
-            return $"Is {placeholder} a placeholder for missing values?";
+        if (FindPlaceholder(index) is { } placeholder)
+            return AskAbout(placeholder);
         return IsStuck(index, now, earlier)
             ? $"Every value is {now[0]}: is the data source stuck?"
             : null;
@@ -154,9 +167,13 @@ internal sealed class DriftSeverity(
         var lost = (double)gone.Sum(bin => there.Bins[bin]) / there.Count;
         var unknown = (double)here.Bins[^1] / here.Count;
         var leastLost = column.Statistics.Values.Count > ManyValues ? 0.5 : 0.02;
-        return lost >= leastLost && unknown >= lost / 2
-            ? $"{string.Join(", ", gone.Take(5).Select(bin => $"'{column.Profile.Label(bin)}'"))} no longer occurs: was it renamed?"
-            : null;
+        if (gone.Count == 0 || lost < leastLost || unknown < lost / 2)
+            return null;
+
+        var names = string.Join(", ", gone.Take(MostNamed).Select(bin => $"'{column.Profile.Label(bin)}'"));
+        return gone.Count == 1
+            ? $"{names} no longer occurs: was it renamed?"
+            : $"{names}{(gone.Count > MostNamed ? " and others" : "")} no longer occur: were they renamed?";
     }
 
     /// <summary>Whether a date column shows that the new rows cover at most about a month, right after the earlier ones.</summary>

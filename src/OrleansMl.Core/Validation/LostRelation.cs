@@ -17,6 +17,13 @@ internal sealed record LostRelation(
     // Relations grow weaker and stronger with the seasons; a fault takes much away.
     private const double MostKept = 0.75;
 
+    private const double StrongCorrelation = 0.5;
+    private const double NegligibleFraction = 0.25;
+
+    /// <summary>Whether a strong correlation has all but vanished, as it does when a column is shuffled.</summary>
+    public bool IsComplete =>
+        Before.Correlation >= StrongCorrelation && Math.Abs(Now.Correlation) <= NegligibleFraction * Before.Correlation;
+
     public double Loss => Before.Correlation - Now.Correlation;
 
     /// <summary>Null unless much is lost, and more than chance takes.</summary>

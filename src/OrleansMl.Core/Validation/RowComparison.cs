@@ -50,21 +50,28 @@ internal sealed class RowComparison(
     {
         _violations.AddRange(_written.CheckRows());
         List<int> sound = [];
+        List<int> drifted = [];
+        List<int> skipped = [];
+        var relations = new ColumnRelations(columns, rows.Sample, before.Sample);
         for (var i = 0; i < columns.Count; i++)
         {
             var (found, measured) = (_violations.Count + _differences.Count, _distances.Count);
             CompareColumn(i, columns[i]);
             if (
-                _violations.Count + _differences.Count == found
-                && columns[i] is { IsSingle: true, Expected.Moves: false }
-                && !_unchecked.Contains(columns[i].Column.Name)
-                && _distances.ElementAtOrDefault(measured) is { LInfinity: < MostRelated }
+                columns[i] is not { IsSingle: true, Expected.Moves: false }
+                || _unchecked.Contains(columns[i].Column.Name)
             )
+                continue;
+
+            var isNear = _distances.ElementAtOrDefault(measured) is { LInfinity: < MostRelated };
+            if (isNear && _violations.Count + _differences.Count == found)
                 sound.Add(i);
+            else if (isNear && relations.KeepsSpread(i))
+                drifted.Add(i);
+            else if (columns[i].Column.Kind is not ColumnKind.Date)
+                skipped.Add(i);
         }
-        _differences.AddRange(
-            new ColumnRelations(columns, rows.Sample, before.Sample).Compare(sound)
-        );
+        _differences.AddRange(relations.Compare(sound, drifted));
 
         // Without one of their columns more rows are alike.
         if (
@@ -75,7 +82,7 @@ internal sealed class RowComparison(
 
         var anomalies = _violations
             .Concat(
-                new DriftSeverity(expected, columns, rows, before, _distances).Apply(_differences)
+                new DriftSeverity(columns, rows, before, _distances).Apply(_differences)
             )
             .Select(expected.WithSeverity)
             .OrderByDescending(anomaly => anomaly.Blocks);
@@ -85,6 +92,9 @@ internal sealed class RowComparison(
             Anomalies = [.. anomalies],
             Columns = [.. _distances.Where(distance => !_unchecked.Contains(distance.Column))],
             UncheckedColumns = _unchecked,
+            UncheckedRelations = expected.Block.Contains(AnomalyKind.Relation)
+                ? [.. skipped.Select(index => columns[index].Column.Name)]
+                : [],
         };
     }
 
@@ -242,7 +252,7 @@ internal sealed class RowComparison(
         var name = column.Column.Name;
         var distance = Distance(name, here.Bins, there.Bins);
         _distances.Add(distance);
-        if (isTold || Past(distance) is not var (measure, figure, limit))
+        if (isTold || expected.Distances.FindExceeded(distance) is not var (measure, figure, limit, isWritten))
             return false;
         var tests =
             2 * (column.IsCategory ? Math.Max(2, column.Statistics.Values.Count) : here.Bins.Count);
@@ -266,7 +276,8 @@ internal sealed class RowComparison(
             $"{Spread(name, measure, figure, limit)}: {ChangeText.Of(column, here, there)}",
             figure,
             limit,
-            rows.Binned[index][ChangeText.Grown(here, there)].Examples
+            rows.Binned[index][ChangeText.Grown(here, there)].Examples,
+            blocks: isWritten
         );
         return true;
     }
@@ -297,7 +308,8 @@ internal sealed class RowComparison(
             )
         )
         {
-            if (Past(Distance(name, grown.Here, grown.There)) is not var (measure, figure, limit))
+            var exceeded = expected.Distances.FindExceeded(Distance(name, grown.Here, grown.There));
+            if (exceeded is not var (measure, figure, limit, isWritten))
                 continue;
             Add(
                 AnomalyKind.Distribution,
@@ -312,7 +324,8 @@ internal sealed class RowComparison(
                         .Where(row =>
                             sample[index][row] is not double.NaN and var value && grown.Holds(value)
                         )
-                )
+                ),
+                blocks: isWritten
             );
             return true;
         }
@@ -355,7 +368,8 @@ internal sealed class RowComparison(
             column.Column.Name,
             $"the distribution of the elements of '{column.Column.Name}' changed (Jensen-Shannon divergence {distance.JensenShannonDivergence:0.###}, limit {expected.Distances.JensenShannon:0.###}): mean {statistics.Mean:G4}, previously {column.Statistics.Mean:G4}",
             distance.JensenShannonDivergence,
-            expected.Distances.JensenShannon
+            expected.Distances.JensenShannon,
+            blocks: expected.Distances.IsJensenShannonWritten
         );
     }
 
@@ -365,20 +379,6 @@ internal sealed class RowComparison(
     private bool IsNoChance(long there, long all, long earlier, long allEarlier, int tests = 1) =>
         TwoSampleTests.Of(there, all, earlier, allEarlier) * tests * columns.Count
         < TwoSampleTests.Alarm;
-
-    private (string Measure, double Figure, double Limit)? Past(ColumnDistance distance)
-    {
-        var limits = expected.Distances;
-        return distance.LInfinity > limits.LInfinity ? ("L∞", distance.LInfinity, limits.LInfinity)
-            : distance.JensenShannonDivergence > limits.JensenShannon
-                ? (
-                    "Jensen-Shannon divergence",
-                    distance.JensenShannonDivergence,
-                    limits.JensenShannon
-                )
-            : distance.Psi > limits.Psi ? ("PSI", distance.Psi, limits.Psi)
-            : null;
-    }
 
     private static ColumnDistance Distance<T>(
         string column,
@@ -400,12 +400,13 @@ internal sealed class RowComparison(
         string text,
         double? figure = null,
         double? limit = null,
-        IReadOnlyList<string>? examples = null
+        IReadOnlyList<string>? examples = null,
+        bool blocks = true
     ) =>
         (kind is AnomalyKind.MissingColumn or AnomalyKind.Kind ? _violations : _differences).Add(
             new DataAnomaly
             {
-                Blocks = true,
+                Blocks = blocks,
                 Kind = kind,
                 Column = column,
                 Text = text,

@@ -34,6 +34,8 @@ internal sealed class ImportStep(
 
     public override string Name => "import";
 
+    public override IReadOnlyList<string> ResultFields => ["dataset", "rows", "files"];
+
     protected override async Task<StepResult> RunAsync(
         StepCall call,
         ImportStepDocument ask,

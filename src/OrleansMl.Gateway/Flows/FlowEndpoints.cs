@@ -5,7 +5,9 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Trust;
@@ -134,8 +136,35 @@ internal static class FlowEndpoints
         {
             Steps = plan.Steps.ToDictionary(step => step.Name, step => step.Needs),
             Next = next,
+            Warnings = [.. await FindMissingSourcesAsync(plan, context), .. steps.FindUnknownResults(plan)],
         };
     }
+
+    private static async Task<List<string>> FindMissingSourcesAsync(FlowPlan plan, HttpContext context)
+    {
+        // Callers must not learn whether a resource exists that they cannot read.
+        var sources = plan.Document.Triggers.SelectMany(trigger => trigger.GetUses())
+            .Where(use => ResourceName.IsValid(use.Name) && Caller.May(context, Permission.Read, use.Kind, use.Name));
+
+        List<string> warnings = [];
+        foreach (var source in sources)
+        {
+            if (await IsMissingAsync(source.Kind, source.Name, context))
+                warnings.Add(
+                    $"triggers: {source.Kind.ToString().ToLowerInvariant()} '{source.Name}' does not exist yet, so it cannot trigger the flow."
+                );
+        }
+        return warnings;
+    }
+
+    private static async Task<bool> IsMissingAsync(ResourceKind kind, string name, HttpContext context) =>
+        kind switch
+        {
+            ResourceKind.Dataset => await context.Grain<IDatasetGrain>(name).GetAsync(context.RequestAborted) is null,
+            ResourceKind.Model => await context.Grain<IModelGrain>(name).GetAsync(context.RequestAborted) is null,
+            ResourceKind.Flow => await context.Grain<IFlowGrain>(name).GetAsync(context.RequestAborted) is null,
+            _ => false,
+        };
 
     private static async Task<FlowSnapshot> GetAsync(string flow, HttpContext context) =>
         await Grain(flow, context).GetAsync(context.RequestAborted)

@@ -7,6 +7,7 @@ using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Work;
@@ -92,13 +93,16 @@ internal sealed class ScoringWork(
     {
         private long _rowsDone = InferenceJobState.RowsOf(work.Document.Chunks);
 
-        public Task ChunkAsync(JobChunk chunk, CancellationToken cancellationToken)
+        public async Task ChunkAsync(JobChunk chunk, CancellationToken cancellationToken)
         {
             // A long job stops at the next chunk when a share is revoked.
             projects.Require(work.Id, ResourceUses.Of(work.Document.Spec));
 
+            if (chunk.Index == 0 && await FindBlockWarningAsync() is { } warning)
+                chunk = chunk with { Notes = (chunk.Notes ?? new JobNotes()) with { BlockedDataWarning = warning } };
+
             _rowsDone += InferenceJobState.RowsOf([chunk]);
-            return work.ReportAsync(
+            await work.ReportAsync(
                 _rowsDone,
                 work.Document.Spec.Rows,
                 "rows",
@@ -118,5 +122,10 @@ internal sealed class ScoringWork(
                     stop
                 )
             ).Id;
+
+        private async Task<string?> FindBlockWarningAsync() =>
+            work.Document.Spec.Dataset is { } dataset
+                ? await GrainRetry.CallAsync(() => BlockedRows.FindWarningAsync(grains, dataset, stop), time, stop)
+                : null;
     }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Services.Datasets;
 
 namespace OrleansMl.Grains.Training;
 
@@ -45,6 +46,7 @@ internal sealed partial class TrainingRunGrain
         if (State.Course.RejectIfStale(result.Attempt) is { } directive)
             return directive;
 
+        result = await WarnOfBlockedRowsAsync(result, cancellationToken);
         var version = await GrainFactory
             .GetGrain<IModelGrain>(Spec.Model)
             .RegisterVersionAsync(
@@ -71,6 +73,7 @@ internal sealed partial class TrainingRunGrain
     protected override async Task<TrainingRunState> ApplyResultAsync(string result)
     {
         var trained = JsonSerializer.Deserialize<AttemptResult>(result, ContractsJson.Options)!;
+        trained = await WarnOfBlockedRowsAsync(trained, CancellationToken.None);
         await References.AddAsync(
             Owner,
             trained.Golden is { } golden
@@ -88,6 +91,22 @@ internal sealed partial class TrainingRunGrain
             Notes = trained.Notes,
             Warnings = trained.Warnings,
         };
+    }
+
+    /// <summary>Runs after training, so that it also covers a version that was blocked during the run.</summary>
+    private async Task<AttemptResult> WarnOfBlockedRowsAsync(AttemptResult result, CancellationToken cancellationToken)
+    {
+        var source = Spec.Data?.Source ?? Spec.Dataset;
+        var message = await BlockedRows.FindWarningAsync(GrainFactory, source, cancellationToken);
+        if (message is null)
+            return result;
+
+        // Null means that the leakage checks did not run. A list would tell promotion rules that they passed.
+        if (result.Warnings is null)
+            return result with { Notes = [.. result.Notes, message] };
+
+        var warning = new TrainingWarning { Code = TrainingWarningCodes.BlockedData, Message = message };
+        return result with { Warnings = [warning, .. result.Warnings] };
     }
 
     /// <summary>Registers the stored result as a model version. The command id makes retries idempotent.</summary>

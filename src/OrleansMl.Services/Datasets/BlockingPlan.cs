@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Validation;
 
 namespace OrleansMl.Services.Datasets;
@@ -100,7 +101,7 @@ internal sealed class BlockingPlan(
 
         _shards.RemoveAll(part => part.Import == number);
         _changes.Add($"without the rows of {version.Id}");
-        _notes.Add($"This version's {rows:#,0} rows were removed from the dataset.");
+        _notes.Add($"This version's {Plurals.Count(rows, "row was", "rows were")} removed from the dataset.");
         if (version.Parent is not null)
             return;
 
@@ -152,8 +153,11 @@ internal sealed class BlockingPlan(
         NeedsVersion |= wasRejectedAfterImport || number != dataset.Versions[^1];
 
         _changes.Add($"with the rows of {version.Id}");
+        var rows = own.Sum(part => part.Shard.Rows);
         _notes.Add(
-            $"Its {own.Sum(part => part.Shard.Rows):#,0} rows {(version.Parent is null ? "replace the earlier ones" : "were added")}."
+            version.Parent is null
+                ? $"Its {Plurals.Count(rows, "row replaces", "rows replace")} the earlier ones."
+                : $"Its {Plurals.Count(rows, "row was", "rows were")} added."
         );
         foreach (
             var other in version

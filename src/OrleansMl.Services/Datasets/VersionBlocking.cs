@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Validation;
 using OrleansMl.Services.Work;
 
@@ -84,7 +85,7 @@ public sealed class VersionBlocking(
     private static DatasetSnapshot Describe(DatasetSnapshot dataset, BlockingPlan plan)
     {
         var state = dataset.Latest is { } latest
-            ? $"The newest version is {latest.Id}, with {latest.Rows:#,0} rows."
+            ? $"The newest version is {latest.Id}, with {Plurals.Count(latest.Rows, "row")}."
             : "All versions are blocked.";
         return dataset with { Note = string.Join(' ', plan.Notes.Append(state)) };
     }

@@ -1,10 +1,13 @@
+using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Flows;
@@ -77,6 +80,33 @@ public sealed class FlowSteps(
             if (step.Document.With?.Draft(known) is (var document, []))
                 projects.Require(flow, GetUses(step.Document.Do, document));
         }
+    }
+
+    /// <summary>Returns a warning for each reference to a result field that its step does not have. Nested fields are not checked.</summary>
+    public IEnumerable<string> FindUnknownResults(FlowPlan plan)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return from step in plan.Steps
+            from reference in step.References
+            let problem = CheckReference(plan, reference)
+            where problem is not null
+            select $"steps.{step.Name}: {problem}";
+    }
+
+    private string? CheckReference(FlowPlan plan, string reference)
+    {
+        if (
+            reference.Split('.') is not [var source, var field, ..]
+            || plan.Document.Steps.GetValueOrDefault(source) is not { ForEach: null } step
+        )
+            return null;
+
+        var fields = _steps.TryGetValue(step.Do, out var own)
+            ? own.ResultFields
+            : WorkKind.Find(kinds, step.Do, fromOutside: true).ResultFields;
+        return fields.Count == 0 || fields.Any(name => StepValues.AreAlike(name, field))
+            ? null
+            : $"step '{source}' has no result '{field}'{NearestName.Hint(field, fields)}";
     }
 
     /// <summary>Returns whether any step of a flow runs users' code.</summary>
@@ -193,7 +223,16 @@ public sealed class FlowSteps(
     private async Task<WorkSnapshot?> FindAsync(string id, WorkSpec spec, CancellationToken stop)
     {
         var kind = WorkKind.Find(kinds, spec.Kind, fromOutside: true);
-        return await earlier.FindAsync(kind, await earlier.DeriveAsync(kind, id, spec, stop), stop);
+        var derivation = await earlier.DeriveAsync(kind, id, spec, stop);
+        var found = await earlier.FindAsync(kind, derivation, stop);
+        if (found is not null || derivation is not { Operation: SearchWork.Kind })
+            return found;
+
+        // Repeating a search would register a duplicate model. Its first input is its dataset version.
+        var dataset = DatasetVersionId.Parse(derivation.Inputs[0]["data/".Length..], CultureInfo.InvariantCulture);
+        var respelled = DatasetSpelling.Toggle(spec.Document, dataset);
+        var hash = earlier.HashOf(kind, id, respelled, derivation.Inputs);
+        return await earlier.FindAsync(kind, derivation with { Hash = hash }, stop);
     }
 
     /// <summary>What does a step: <c>work/ID</c>; null: nothing that can be looked at.</summary>

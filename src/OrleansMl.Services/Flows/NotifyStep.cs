@@ -37,6 +37,9 @@ public sealed class NotifyStep : DocumentStep<NotifyDocument>, IDisposable
     public override string Name => "notify";
 
     /// <inheritdoc/>
+    public override IReadOnlyList<string> ResultFields => ["status", "tries"];
+
+    /// <inheritdoc/>
     public override Task CancelAsync(string id) => Task.CompletedTask;
 
     /// <inheritdoc/>

@@ -24,6 +24,9 @@ public sealed class ScoreStep(
     public override string Name => "score";
 
     /// <inheritdoc/>
+    public override IReadOnlyList<string> ResultFields => ["job", "model", "dataset", "rows"];
+
+    /// <inheritdoc/>
     public override void Check(string document) => Parse(document);
 
     /// <summary>Submits the step's job without waiting for it. Repeating an id returns the first job, with the versions that it resolved.</summary>

@@ -8,6 +8,9 @@ public abstract class StepKind
     /// <summary>Its name in documents.</summary>
     public abstract string Name { get; }
 
+    /// <summary>The top-level fields of its result; empty if they are not known before a run.</summary>
+    public virtual IReadOnlyList<string> ResultFields => [];
+
     /// <summary>Checks a document before it is needed.</summary>
     /// <exception cref="Contracts.InvalidInputException">It is wrong.</exception>
     public abstract void Check(string document);

@@ -25,6 +25,9 @@ public sealed class TrainStep(
     public override string Name => Kind;
 
     /// <inheritdoc/>
+    public override IReadOnlyList<string> ResultFields => ["run", "model", "version", "dataset", "promoted", "metrics", "warnings"];
+
+    /// <inheritdoc/>
     public override void Check(string document)
     {
         if (!TrainingConfigParser.TryParse(document, out _, out var errors))

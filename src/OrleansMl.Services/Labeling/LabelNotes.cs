@@ -15,7 +15,11 @@ internal static class LabelNotes
         if (labels.UncoveredRows > 0)
             yield return DescribeUncovered(resolved, labels);
 
-        if (LabelingColumns.LeftOut(resolved.Labeling) is { Count: > 0 } leftOut)
+        // The new labels may take the name of the column of known labels, which is then replaced rather than left out.
+        var leftOut = LabelingColumns.LeftOut(resolved.Labeling).ToList();
+        if (leftOut.Remove(resolved.Labeling.Label))
+            yield return $"In the labeled dataset, column '{resolved.Labeling.Label}' holds the final labels instead of its original values.";
+        if (leftOut.Count > 0)
             yield return $"These columns were left out of the labeled dataset, because they hold votes or known labels and would leak the target: {VoteNotes.List(leftOut)}.";
 
         if (

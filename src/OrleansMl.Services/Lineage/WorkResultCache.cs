@@ -36,17 +36,15 @@ public sealed class WorkResultCache(
             {
                 Made = $"work/{id}",
                 Operation = kind.Name,
-                Hash = Derivations.HashOf([
-                    kind.Name,
-                    $"{kind.Options.Version}",
-                    spec.Document,
-                    .. inputs,
-                    .. projects.CacheScopeOf(id),
-                ]),
+                Hash = HashOf(kind, id, spec.Document, inputs),
                 Inputs = inputs,
                 By = spec.SubmittedBy,
             };
     }
+
+    /// <summary>Returns the cache key of a task's document and resolved inputs.</summary>
+    internal string HashOf(WorkKind kind, string id, string document, IReadOnlyList<string> inputs) =>
+        Derivations.HashOf([kind.Name, $"{kind.Options.Version}", document, .. inputs, .. projects.CacheScopeOf(id)]);
 
     /// <summary>Finished work that did the same, as long as it is kept.</summary>
     public async Task<WorkSnapshot?> FindAsync(

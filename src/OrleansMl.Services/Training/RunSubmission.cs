@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Flows;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
@@ -12,6 +13,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -104,6 +106,8 @@ public sealed class RunSubmission(
         if (options.Sanity)
             await RequireSanityCheckAsync(spec, cancellationToken);
 
+        var blocked = await GetBlockNotesAsync(spec.Data?.Source ?? spec.Dataset, cancellationToken);
+
         // Online runs are never reused, because a topic supplies different events each time.
         if (
             options.Reuse
@@ -114,7 +118,7 @@ public sealed class RunSubmission(
             {
                 Notes =
                 [
-                    .. earlier.Notes,
+                    .. earlier.Notes.Union(blocked),
                     $"Reusing this earlier run, which trained {earlier.Version} with the same configuration and data.",
                 ],
             };
@@ -131,8 +135,11 @@ public sealed class RunSubmission(
             cancellationToken
         );
         // A run only stores its notes after training, but the submitter needs them now.
-        return run.Notes.Count == 0 ? run with { Notes = [.. notes, .. warnings] } : run;
+        return run.Notes.Count == 0 ? run with { Notes = [.. blocked, .. notes, .. warnings] } : run;
     }
+
+    private async Task<IReadOnlyList<string>> GetBlockNotesAsync(DatasetVersionId source, CancellationToken cancellationToken) =>
+        await BlockedRows.FindWarningAsync(grains, source, cancellationToken) is { } warning ? [warning] : [];
 
     private Task RequireSanityCheckAsync(
         TrainingRunSpec spec,
@@ -145,6 +152,18 @@ public sealed class RunSubmission(
             );
 
     private async Task<TrainingRunSnapshot?> FindReusableRunAsync(
+        TrainingRunSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await FindIdenticalRunAsync(spec, cancellationToken) is { } run)
+            return run;
+
+        var respelled = DatasetSpelling.Toggle(spec.Config, spec.Data?.Source ?? spec.Dataset);
+        return await FindIdenticalRunAsync(spec with { Config = respelled }, cancellationToken);
+    }
+
+    private async Task<TrainingRunSnapshot?> FindIdenticalRunAsync(
         TrainingRunSpec spec,
         CancellationToken cancellationToken
     )
@@ -230,7 +249,8 @@ public sealed class RunSubmission(
 
         var check = TrainingCheck.Of(config, data.AsSource(), plan);
         var callerNotes = await GetCallerNotesAsync(config.Model, plan, cancellationToken);
-        return check with { Notes = [.. check.Notes, .. callerNotes] };
+        var blocked = await GetBlockNotesAsync(data.Source, cancellationToken);
+        return check with { Notes = [.. blocked, .. check.Notes, .. callerNotes] };
     }
 
     private async Task ResolveAndPlanAsync(

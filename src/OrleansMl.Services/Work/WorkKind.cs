@@ -26,6 +26,9 @@ public abstract class WorkKind(string name, WorkKindRules options)
     /// <summary>Whether people write its documents, which then declare their keys; else silos alone submit such work.</summary>
     public abstract bool IsOpen { get; }
 
+    /// <summary>The top-level fields of its result; empty if they are not known before a run.</summary>
+    public abstract IReadOnlyList<string> ResultFields { get; }
+
     /// <summary>The kind of a name.</summary>
     /// <param name="kinds">Those that silos know.</param>
     /// <param name="name">The name.</param>
@@ -81,6 +84,9 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
 
     public override bool IsOpen { get; } =
         typeof(TDocument).GetProperties().Any(p => p.IsDefined(typeof(KeyAttribute)));
+
+    public override IReadOnlyList<string> ResultFields =>
+        [.. ContractsJson.Options.GetTypeInfo(typeof(TResult)).Properties.Select(property => property.Name)];
 
     public override void Check(string document) => Read(document);
 

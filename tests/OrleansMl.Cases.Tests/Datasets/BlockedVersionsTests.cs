@@ -122,6 +122,27 @@ public sealed class BlockedVersionsTests(CasesSilo silo) : IDisposable
     }
 
     [Fact]
+    public async Task Training_and_scoring_warn_about_blocked_rows()
+    {
+        var rows = string.Join('\n', Enumerable.Range(0, 60).Select(i => $"{i},{i % 7}"));
+        await DoAsync("import", "doubted", Write("doubted-1.csv", $"x,y\n{rows}"));
+        await DoAsync("append", "doubted", Write("doubted-2.csv", "x,y\n60,1\n"));
+        await DoAsync("append", "doubted", Write("doubted-3.csv", "x,y\n61,2\n"));
+        Assert.Contains("1 row was removed", await DoAsync("block", "doubted@2", "--reason", "doubt"));
+        var config = Write(
+            "doubted.yaml",
+            "{ model: doubted, dataset: doubted@2, input_features: [{ name: x, type: number }], output_features: [{ name: y, type: number }], model_type: trees, trees: { num_iterations: 2 } }"
+        );
+        var job = Write("doubted-job.yaml", "{ model: doubted, dataset: doubted@3 }");
+
+        var trained = (await silo.Oml("train", config, "--follow")).Done().Out;
+        var scored = (await silo.Oml("batch", job, "--follow")).Done().Out;
+
+        Assert.Contains("WARNING (blocked_data): Dataset version doubted@2 is blocked", trained);
+        Assert.Contains("doubted@3 contains rows of the blocked version doubted@2", scored);
+    }
+
+    [Fact]
     public async Task Concurrent_appends_all_arrive()
     {
         await DoAsync("import", "queued", Write("queued-0.csv", "x\n0\n"));

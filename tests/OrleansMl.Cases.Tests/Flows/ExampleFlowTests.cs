@@ -68,6 +68,8 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         await Rows_between_two_runs_are_checked_and_a_person_has_the_last_word();
         await A_resumed_run_does_the_work_again_that_failed();
         await The_flow_of_a_run_lets_no_worse_version_answer();
+        await A_triggered_run_reuses_the_model_of_a_manual_run();
+        await The_check_warns_about_unknown_results_and_trigger_sources();
     }
 
     private async Task A_cancelled_promotion_ends_its_canary_and_the_next_begins_anew()
@@ -153,6 +155,43 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         );
         var model = (await Oml("model", "show", "proved", "--json")).Done().Json;
         Assert.Equal(1, model.GetProperty("aliases").GetProperty("champion").GetInt32());
+    }
+
+    private async Task A_triggered_run_reuses_the_model_of_a_manual_run()
+    {
+        await DoAsync("flow", "run", "proved");
+        var before = await LatestAsync();
+
+        await DoAsync("flow", "backfill", "proved", "--dataset", "proved", "--versions", "1-1");
+
+        Assert.Equal(before, await LatestAsync());
+
+        async Task<int> LatestAsync() =>
+            (await Oml("model", "show", "proved", "--json")).Done().Json.GetProperty("latestVersion").GetInt32();
+    }
+
+    private async Task The_check_warns_about_unknown_results_and_trigger_sources()
+    {
+        var flow = Write(
+            "typos.yaml",
+            """
+            triggers: [{ dataset: parcels }, { dataset: parcles }]
+            steps:
+              first: { do: validate, with: { dataset: parcels } }
+              second: { do: validate, with: { dataset: "${first.datset}", mark: "${first.is_blocked}" } }
+            """
+        );
+
+        var check = (await Oml("flow", "check", flow, "--json")).Done().Json;
+
+        Assert.Equal(
+            [
+                "triggers: dataset 'parcles' does not exist yet, so it cannot trigger the flow.",
+                "steps.second: step 'first' has no result 'datset'; did you mean 'dataset'?",
+            ],
+            check.GetProperty("warnings").EnumerateArray().Select(warning => warning.GetString())
+        );
+        Assert.DoesNotContain("has no result", await DoAsync("flow", "check", PathOf("flow.yaml")));
     }
 
     private Task<OmlRun> Oml(params string[] args) => CasesSilo.OmlAt(_url, args);

@@ -59,7 +59,7 @@ public sealed class ScheduleTimesTests
     [Theory]
     [InlineData("* * * *", "UTC", "cron: expected five fields")]
     [InlineData("* * * * * *", "UTC", "cron: expected five fields")]
-    [InlineData("61 * * * *", "UTC", "cron: expected five fields")]
+    [InlineData("61 * * * *", "UTC", "cron: '61 * * * *' is invalid. Minutes:")]
     [InlineData("", "UTC", "cron: expected 1 to 100 characters")]
     [InlineData("* * * * *", "Mars/Olympus", "time_zone: expected an IANA time zone")]
     [InlineData("* * * * *", "../etc/passwd", "time_zone: expected an IANA time zone")]

@@ -103,6 +103,58 @@ public sealed class SeasonalDataTests : IDisposable
         Assert.Contains("'fahrenheit'", report.Refusal);
     }
 
+    [Theory]
+    [InlineData("psi: 100", null)]
+    [InlineData("psi: 0.2", "(PSI ")]
+    public async Task Only_a_limit_that_the_document_sets_blocks(string limit, string? measure)
+    {
+        var report = await CheckAgainstJanuaryAsync(Month(4), $"distances: {{ {limit} }}");
+
+        Assert.Equal(measure is not null, report.IsBlocked);
+        Assert.Contains(measure ?? "", report.Refusal ?? "");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_drifted_column_loses_its_relation_only_if_it_is_shuffled(bool isShuffled)
+    {
+        var rows = Month(4).ToList();
+        var minutes = rows.Select(row => (int)row[5]! + 30).ToArray();
+        if (isShuffled)
+            new Random(1).Shuffle(minutes);
+        foreach (var (row, value) in rows.Zip(minutes))
+            row[5] = value;
+
+        var report = await CheckAgainstJanuaryAsync(rows, "block: [relation]");
+
+        Assert.Contains(report.Anomalies, anomaly => anomaly is { Kind: AnomalyKind.Distribution, Column: "minutes" });
+        Assert.Equal(isShuffled, report.IsBlocked);
+        Assert.Matches("not checked for relations.*'fahrenheit'", report.Note);
+    }
+
+    [Fact]
+    public async Task A_blocking_anomaly_describes_the_fault()
+    {
+        var rows = Month(7).ToList();
+        rows.ForEach(row => (row[3], row[5]) = ($"new-{row[3]}", (int)row[5]! + 30));
+        rows[0][5] = -999;
+
+        var report = await CheckAgainstJanuaryAsync(rows, "min_rows: 1");
+
+        Assert.Contains("no longer occur: were they renamed?", report.Refusal);
+        var placeholder = Assert.Single(report.Anomalies, anomaly => anomaly.Column == "minutes");
+        Assert.StartsWith("'minutes' contains -999", placeholder.Text);
+        Assert.Equal(["-999 (rows.csv, line 2)"], placeholder.Examples);
+    }
+
+    private async Task<DataReport> CheckAgainstJanuaryAsync(IEnumerable<object?[]> rows, string expectations)
+    {
+        Assert.True(DataExpectations.TryParse(expectations, out var expected, out _));
+        var dataset = Import.Commit(await ImportAsync(Month(1), null));
+        return await CheckAsync(await ImportAsync(rows, dataset), dataset, expected);
+    }
+
     private static IEnumerable<object?[]> Month(int month)
     {
         var random = new Random(month);

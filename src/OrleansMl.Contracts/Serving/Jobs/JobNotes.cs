@@ -54,4 +54,9 @@ public sealed record JobNotes
     [Id(30)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? UnitWarnings { get; init; }
+
+    /// <summary>A warning that the job scored rows of a blocked dataset version, or null if it did not.</summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? BlockedDataWarning { get; init; }
 }
