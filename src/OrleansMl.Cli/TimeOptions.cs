@@ -13,14 +13,14 @@ internal static class TimeOptions
     /// <param name="session">The command's session.</param>
     /// <param name="option">The option.</param>
     /// <param name="zone">The time zone of a value without a UTC offset.</param>
-    /// <exception cref="InvalidInputException">The value is not a time, or is an ambiguous date such as 03.04.2026.</exception>
+    /// <exception cref="InvalidInputException">The value is not a time, or is an ambiguous date written with dots, such as 03.04.2026.</exception>
     public static DateTimeOffset? GetTime(
         this CliSession session,
         Option<string?> option,
         DateTimeStyles zone
     ) => session.Get(option) is { } text ? Parse(option.Name, text, zone, session.Note) : null;
 
-    /// <summary>Returns the given topic position. Warns if the position is an ambiguous date.</summary>
+    /// <summary>Returns the given topic position. An ambiguous date causes a warning, or an error if it is written with dots.</summary>
     public static string CheckPosition(this CliSession session, string name, string position)
     {
         if (!TopicPosition.TryParse(position, out _) && TimeInput.IsAmbiguous(position))

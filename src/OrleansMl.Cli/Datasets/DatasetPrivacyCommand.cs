@@ -41,7 +41,7 @@ internal static class DatasetPrivacyCommand
         );
         var rows = command.Option<long?>(
             "--rows",
-            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. Default: the number that you set earlier. If you never set one, the actual row count is used, rounded to one significant digit."
+            "The approximate number of training rows. The row count is treated as public: differential privacy does not protect it. Default: the number already stored in the dataset's privacy policy. If there is none, the actual row count is used, rounded to one significant digit."
         );
         var lift = command.Option<bool>(
             "--lift",

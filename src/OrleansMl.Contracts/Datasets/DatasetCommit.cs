@@ -86,7 +86,7 @@ public sealed record DatasetCommit
     public DatasetRevision? Revision { get; init; }
 
     /// <summary>
-    /// The columns that look like personal data or were treated as such. The list is based on all rows, including those carried over from earlier versions. The
+    /// The columns that look like personal data or were treated as such. The list applies to the whole version, not only to its new rows. The
     /// list is null if the new rows were not checked for personal data.
     /// </summary>
     [Id(40)]

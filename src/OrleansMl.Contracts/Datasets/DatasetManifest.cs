@@ -75,7 +75,7 @@ public sealed record DatasetManifest
     [Id(14)]
     public DatasetEvents? Events { get; init; }
 
-    /// <summary>The anomalies that validation found in this version's new rows. <see cref="DatasetSnapshot.Verdicts"/> shows whether the version is currently blocked.</summary>
+    /// <summary>The anomalies that validation found in this version's new rows at import time. <see cref="DatasetSnapshot.Verdicts"/> shows whether the version is currently blocked.</summary>
     [Id(15)]
     public IReadOnlyList<DataAnomaly> Anomalies { get; init; } = [];
 

@@ -14,7 +14,8 @@ public sealed record SecureSpec
     public SecureMode Mode { get; init; }
 
     /// <summary>
-    /// The fraction of the devices in a round that must send an update, above 0.5 and at most 1. If too few devices send an
+    /// At least this fraction of the devices that start a round must send an update.
+    /// The fraction must be above 0.5 and at most 1. If too few devices send an
     /// update, the round fails and no update is revealed.
     /// </summary>
     [Id(1)]

@@ -11,7 +11,7 @@ public sealed record ModelHistory
 
     /// <summary>
     /// The metric by which the versions are compared. It is measured on the model's first output: accuracy for classification, and R²
-    /// (<c>r2</c>) for regression.
+    /// (<c>r2</c>) for regression. If the classes are imbalanced, ROC AUC replaces accuracy where it is available.
     /// </summary>
     [Id(1)]
     public required string Metric { get; init; }

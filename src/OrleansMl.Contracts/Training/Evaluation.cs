@@ -48,7 +48,8 @@ public sealed record Evaluation
 
     /// <summary>
     /// Separate scores for older and newer rows, if the dataset grew over several versions. Rows are grouped by the version that added
-    /// them. If the run warm-started from an earlier model, the rows that are newer than that model also get their own score.
+    /// them. If the run warm-started from an earlier model, there are also two combined scores. One covers the dataset versions that the
+    /// earlier model had seen, and the other covers the later versions.
     /// </summary>
     [Id(7)]
     public IReadOnlyList<EvaluationPart> Parts { get; init; } = [];

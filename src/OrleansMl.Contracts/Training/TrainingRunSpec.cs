@@ -63,7 +63,7 @@ public sealed record TrainingRunSpec
 
     /// <summary>
     /// Whether omitted settings are inferred from the data. If <c>DataDecides</c> is false, the run uses the fixed defaults of release
-    /// 0.1.0. This is necessary if a 0.1.0 silo submitted the run or might resume it.
+    /// 0.1.0. The property is false if a 0.1.0 silo submitted the run or might resume it.
     /// </summary>
     [Id(10)]
     public bool DataDecides { get; init; }

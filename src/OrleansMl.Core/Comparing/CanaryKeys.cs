@@ -31,7 +31,7 @@ public sealed record CanaryKeys
     /// <summary>How long a step waits for them.</summary>
     [Key(
         "How long each step waits for the minimum number of requests. After that, the step is evaluated on the requests received so far, even if there are none.",
-        Unset = "1d. If the model receives no requests at all, the version is promoted untested after an idle timeout. The idle timeout is 144 times 'hold', up to 1d. If 'hold' is longer than 1d, the timeout equals 'hold'"
+        Unset = "1d. If the model receives no requests at all, the version is promoted untested after an idle timeout. The idle timeout is 144 times 'hold', up to 1d. It is never shorter than 'hold'"
     )]
     [Form(typeof(DurationRule))]
     public TimeSpan? MaxWait { get; init; }

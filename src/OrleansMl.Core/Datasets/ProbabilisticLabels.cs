@@ -49,7 +49,7 @@ public sealed record ProbabilisticLabels
             (_, true) =>
                 $"Test metrics of '{Label}' use only the {HumanTestRows:N0} test rows that people labeled. The {FunctionTestRows:N0} test rows with automatic labels are left out.",
             _ =>
-                $"Test metrics of '{Label}' measure agreement with the labeling functions, not true accuracy. Measuring accuracy needs at least {MinHumanTestRows} manually labeled test rows, but the dataset has {HumanTestRows:N0}. Label more test rows by hand.",
+                $"Test metrics of '{Label}' measure agreement with the labeling functions, not true accuracy. Measuring accuracy needs at least {MinHumanTestRows} human-labeled test rows, but the dataset has {HumanTestRows:N0}. Label more test rows by hand.",
         };
 
     /// <summary>Returns the name of a label's source column.</summary>

@@ -66,14 +66,14 @@ public sealed record LabelingDocument
 
     /// <summary>The label model.</summary>
     [Key(
-        "The label model that combines the votes. With 'auto', the label model is chosen by cross-validation on the manually labeled rows."
+        "The label model that combines the votes. With 'auto', the label model is chosen by cross-validation on the rows that have a known or manual label."
     )]
     [Words("auto", "majority", "generative", "weighted")]
     public string LabelModel { get; init; } = "auto";
 
     /// <summary>The treatment of rows without a label.</summary>
     [Key(
-        "What to do with rows that have neither a vote nor a manual label. With 'drop', they are left out. With 'keep', they get an empty label. With 'prior', they get the class probabilities that the label model predicts when all functions abstain. The value 'auto' chooses 'prior' if there are enough manual labels, and 'drop' otherwise. To choose 'prior', it needs at least 30 labeled rows outside the test split, covering two or more classes."
+        "What to do with rows that have no vote and no known or manual label. With 'drop', they are left out. With 'keep', they get an empty label. With 'prior', they get the class probabilities that the label model predicts when all functions abstain. The value 'auto' chooses 'prior' if at least 30 rows outside the test split have a known or manual label. Those labels must cover two or more classes. Otherwise, 'auto' chooses 'drop'."
     )]
     public UnlabeledRows Unlabeled { get; init; }
 

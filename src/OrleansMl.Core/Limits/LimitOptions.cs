@@ -88,7 +88,7 @@ public sealed class LimitOptions : ICheckedOptions
     public long DefaultRequestsPerMonth { get; set; }
 
     /// <summary>
-    /// Requests per second that one IP address may send to each silo without a valid key. Short bursts are allowed: at 20 per second,
+    /// Requests per second that one IP address may send to each silo without a valid key. A burst may use ten seconds of this allowance: at 20 per second,
     /// an address may send 200 requests at once. The limit protects against key guessing and log flooding. 0 means no limit.
     /// </summary>
     /// <value>The default is 20.</value>

@@ -125,7 +125,7 @@ public sealed record SearchDocument : IUsesResources
 
     /// <summary>Whether trials are pruned.</summary>
     [Key(
-        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). By default, halving is off for tables with fewer than 5,000 rows. There, a trial is pruned as soon as it is clearly worse than an earlier trial on the same folds.",
+        "Prune trials: score each trial on one fold first, and continue only the best third of the trials (asynchronous successive halving). By default, halving is off for tables with fewer than 5,000 rows. If you omit this key for such a table, a trial is pruned as soon as it is clearly worse than an earlier trial on the same folds.",
         Unset = "true for 5,000 rows or more"
     )]
     public bool? Halving { get; init; }

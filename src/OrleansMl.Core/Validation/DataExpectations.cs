@@ -30,7 +30,7 @@ public sealed record DataExpectations
 
     /// <summary>How far distributions may be from before.</summary>
     [Key(
-        "Limits on how far each column's distribution may drift between the earlier rows and the new rows. If you change any of these limits, all of them become strict: drift beyond a limit then blocks the data, even if it looks natural."
+        "Limits on how far each column's distribution may drift between the earlier rows and the new rows. If you change any limit from its default, all of the limits become strict. Drift beyond a limit then always blocks the data."
     )]
     public DistanceLimits Distances { get; init; } = new();
 

@@ -147,7 +147,7 @@ internal sealed partial class DatasetGrain(
             || hold.Holder.Length > CommandIds.MaxLength + 10
         )
             throw new InvalidInputException(
-                $"Cannot record that a run or model uses dataset '{Name}'. The run or model ID '{hold.Holder}' is empty or too long."
+                $"Cannot record that '{hold.Holder}' uses dataset '{Name}', because that ID is empty or too long."
             );
 
         var state = _state.Current;

@@ -12,7 +12,7 @@ public sealed class ScoringOptions
 
     /// <summary>
     /// Maximum concurrent jobs on this silo; with 0, this silo runs no jobs. Jobs share the inference threads with online requests, and
-    /// each job uses at most one thread. Default 1.
+    /// each job uses at most one of those threads. Default 1.
     /// </summary>
     [Range(0, 256)]
     public int Slots { get; set; } = 1;

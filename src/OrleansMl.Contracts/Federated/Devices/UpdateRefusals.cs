@@ -30,7 +30,7 @@ public static class UpdateRefusals
     /// <summary>The update's norm exceeds the job's limit, or is an outlier compared with the previous round's updates.</summary>
     public const string Norm = "norm";
 
-    /// <summary>The update points away from the direction in which the global model moved in the previous round. Directions are compared by cosine similarity.</summary>
+    /// <summary>The update deviates too far from the direction in which the global model moved in the previous round. Directions are compared by cosine similarity.</summary>
     public const string Cosine = "cosine";
 
     /// <summary>The update increases the model's loss on the server's evaluation dataset.</summary>

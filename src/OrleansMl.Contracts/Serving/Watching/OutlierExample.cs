@@ -27,8 +27,7 @@ public sealed record OutlierExample
 
     /// <summary>
     /// The value's robust z-score relative to the reference data, or null for an unseen category or a missing value. For an
-    /// out-of-distribution row, the score is instead its distance from the reference data. A score of 2 then means twice the detection
-    /// threshold.
+    /// out-of-distribution row, the score is instead its distance from the reference data, divided by the detection threshold.
     /// </summary>
     [Id(5)]
     public double? Score { get; init; }

@@ -5,7 +5,7 @@ namespace OrleansMl.Contracts.Serving.Watching;
 /// <summary>
 /// The settings for monitoring prediction quality against ground truth. The server stores predictions under their IDs. When you
 /// report the ground truth (<c>POST …/feedback</c>), it is joined with the stored prediction. Quality monitoring requires the serving
-/// policy's <c>traffic</c> section. Without that section, predictions get no IDs.
+/// policy's <c>traffic</c> section, because only predictions routed by the traffic policy get an ID.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.QualityPolicy")]

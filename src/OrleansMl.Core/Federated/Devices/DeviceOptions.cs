@@ -44,7 +44,7 @@ public sealed class DeviceOptions : ICheckedOptions
     public double IdleSeconds { get; set; } = 60;
 
     /// <summary>
-    /// Maximum check-ins (requests for work) per second that one device may send to each silo. Short bursts are allowed: at 1 per second,
+    /// Maximum check-ins (requests for work) per second that one device may send to each silo. A burst may use ten seconds of this allowance: at 1 per second,
     /// a device may send 10 check-ins at once. Check-ins that receive work do not count towards the limit, so devices can keep up with short rounds. Loopback callers are exempt unless <c>Limits:LimitLoopback</c> is set. 0 means no limit.
     /// </summary>
     /// <value>The default is 1.</value>

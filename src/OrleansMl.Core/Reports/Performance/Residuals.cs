@@ -179,7 +179,7 @@ internal static class Residuals
             "miscalibrated",
             "The quantile predictions have the wrong coverage: too many or too few actual values fall below them.",
             $"{covered:0.0%} of the values are at or below the {level:0.#%} quantile",
-            "Retrain on recent rows. If the quantiles are accurate only on the training rows, the model may be overfitting, so add regularization."
+            "Retrain on recent rows. If the coverage is correct only on the training rows, the model may be overfitting, so add regularization."
         );
     }
 

@@ -9,7 +9,7 @@ public sealed record TrainerConfig
     /// <summary>The optimizer.</summary>
     [Key(
         "The optimizer.",
-        Unset = "adam; linear and logistic models use newton if their settings allow it"
+        Unset = "adam; linear and logistic models use newton, unless a setting requires gradient descent or the dataset is very large"
     )]
     public OptimizerConfig Optimizer { get; init; } = new();
 

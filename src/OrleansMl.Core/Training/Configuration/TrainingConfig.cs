@@ -113,7 +113,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Which training rows are learnt from.</summary>
     [Key(
-        "The rows to train on: all rows, or only new ones. A row is new if it was added after the model in 'start_from' was trained."
+        "The rows to train on: all rows, or only new ones. A row is new if it was added after the dataset version that the 'start_from' model was trained on."
     )]
     public LearntRows Rows { get; init; }
 

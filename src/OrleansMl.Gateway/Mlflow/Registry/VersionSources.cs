@@ -177,7 +177,7 @@ internal sealed class VersionSources(MlflowCall call)
             || !path.StartsWith(root, StringComparison.Ordinal)
         )
             throw new InvalidInputException(
-                $"Invalid model version source: '{source}'. To use a local path as a model version source, also pass the ID of a run or logged model. Its artifact folder must contain the path. To store the model in the cluster, log it with log_model and register its model_uri."
+                $"Invalid model version source: '{source}'. To use a local path as a model version source, also pass the ID of a run or logged model. The path must be inside the artifact folder of that run or model. To store the model in the cluster, log it with log_model and register its model_uri."
             );
     }
 

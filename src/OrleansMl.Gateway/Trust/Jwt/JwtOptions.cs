@@ -10,8 +10,8 @@ namespace OrleansMl.Gateway.Trust.Jwt;
 public sealed class JwtOptions : ICheckedOptions
 {
     /// <summary>
-    /// The trusted token issuers, each under a name that you choose. In change histories and the audit log, callers are prefixed with the
-    /// name of their issuer. Default: none.
+    /// The trusted token issuers, each under a name that you choose. Change histories and the audit log identify a caller by
+    /// the issuer's name, followed by the token's subject. Default: none.
     /// </summary>
     public IDictionary<string, JwtIssuerOptions> Issuers { get; set; } =
         new Dictionary<string, JwtIssuerOptions>();

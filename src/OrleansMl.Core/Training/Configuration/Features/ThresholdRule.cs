@@ -64,7 +64,7 @@ internal sealed class ThresholdRule : ValueRule
         reading.Report(
             node,
             path,
-            $"expected exactly one way to choose the threshold, got {given}. Set one of 'value', 'maximize', 'recall' and 'precision'. Alternatively, set 'false_positive_cost' and 'false_negative_cost'."
+            $"expected exactly one way to choose the threshold, got {given}. Set one of 'value', 'maximize', 'recall' and 'precision'. Alternatively, set 'false_positive_cost', 'false_negative_cost' or both."
         );
         return null;
     }
