@@ -60,20 +60,47 @@ internal static class ModelReviewCommands
         var command = Build(
             "approve",
             "Approve a proposed version and serve it.",
-            (session, name, reference, reason) =>
-                session.Client.Models.ApproveAsync(
+            async (session, name, reference, reason) =>
+            {
+                var keepsAlias = session.Get(keep!);
+                var model = await session.Client.Models.ApproveAsync(
                     name,
                     reference,
                     reason,
-                    session.Get(keep!),
+                    keepsAlias,
                     session.Stopping
-                )
+                );
+                if (!keepsAlias)
+                    await WarnIfNotChampionAsync(session, name, reference);
+                return model;
+            }
         );
         keep = command.Option<bool>(
             "--keep-alias",
             "Approve the version without making it the champion. A canary rollout or a flow can promote the version later."
         );
         return command;
+    }
+
+    /// <summary>An approval moves the alias only once, so repeating it after a rollback changes nothing.</summary>
+    private static async Task WarnIfNotChampionAsync(
+        CliSession session,
+        string name,
+        string reference
+    )
+    {
+        var model = await session.Client.Models.GetAsync(name, session.Stopping);
+        var approved = await session.Client.Models.GetVersionAsync(
+            name,
+            reference,
+            session.Stopping
+        );
+        if (model.Aliases.GetValueOrDefault("champion") == approved.Id.Version)
+            return;
+
+        session.Note(
+            $"warning: {approved.Id} is approved but is not the champion, because the alias was moved after the approval. To serve this version again, run 'oml model alias {name} champion {approved.Id.Version}'."
+        );
     }
 
     private static Command Build(

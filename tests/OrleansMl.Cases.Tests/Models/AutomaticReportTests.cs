@@ -102,7 +102,8 @@ public sealed class AutomaticReportTests : IAsyncLifetime
 
         await OmlAsync("model", "approve", "m@2");
         await PromoteAsync(3, omar);
-        await OmlAsync("model", "approve", "m@2");
+        var repeated = await CasesSilo.OmlAt(_url, "model", "approve", "m@2");
+        Assert.Contains("m@2 is approved but is not the champion", repeated.Done().Error);
 
         var log = (await CasesSilo.OmlAt(_url, "audit", "--subject", "model/m")).Done().Out;
         Assert.Matches("model.propose .* done +version 2 .*submitted by omar", log);
