@@ -27,13 +27,19 @@ internal static class WorkCommand
             One.Shows(
                 "show",
                 "Show a task.",
-                (session, work) => WithHintAsync(session.Client.Work.GetAsync(work, session.Stopping), "show", work),
+                (session, work) =>
+                    WithHintAsync(
+                        session.Client.Work.GetAsync(work, session.Stopping),
+                        "show",
+                        work
+                    ),
                 WorkText.Show
             ),
             One.Runs(
                 "watch",
                 "Watch a task until it ends. Exit with code 1 if the task does not succeed.",
-                (session, work) => WithHintAsync(WorkFollower.FollowAsync(session, work), "watch", work)
+                (session, work) =>
+                    WithHintAsync(WorkFollower.FollowAsync(session, work), "watch", work)
             ),
             Submit(),
             One.Shows(
@@ -41,7 +47,11 @@ internal static class WorkCommand
                 "Cancel a task.",
                 async (session, work) =>
                 {
-                    var told = await WithHintAsync(session.Client.Work.CancelAsync(work, session.Stopping), "cancel", work);
+                    var told = await WithHintAsync(
+                        session.Client.Work.CancelAsync(work, session.Stopping),
+                        "cancel",
+                        work
+                    );
                     return told.Phase is WorkPhase.Cancelled || told.CancelRequested
                         ? told
                         : throw new ConflictException(
@@ -53,7 +63,12 @@ internal static class WorkCommand
             One.Shows(
                 "resume",
                 "Resume a failed or cancelled task from its latest checkpoint.",
-                (session, work) => WithHintAsync(session.Client.Work.ResumeAsync(work, session.Stopping), "resume", work),
+                (session, work) =>
+                    WithHintAsync(
+                        session.Client.Work.ResumeAsync(work, session.Stopping),
+                        "resume",
+                        work
+                    ),
                 Told
             ),
             LogsCommand.Build(),

@@ -48,7 +48,8 @@ public sealed record DataReport
     /// A note that explains why some columns were not checked. It names up to ten of the <see cref="UncheckedColumns"/> and up to ten of
     /// the <see cref="UncheckedRelations"/>. The note is null if both lists are empty.
     /// </summary>
-    public string? Note => string.Join("; ", DescribeUnchecked()) is { Length: > 0 } note ? note : null;
+    public string? Note =>
+        string.Join("; ", DescribeUnchecked()) is { Length: > 0 } note ? note : null;
 
     private IEnumerable<string> DescribeUnchecked()
     {
@@ -59,5 +60,6 @@ public sealed record DataReport
     }
 
     private static string Quote(IReadOnlyList<string> names) =>
-        string.Join(", ", names.Take(MaxNamed).Select(name => $"'{name}'")) + (names.Count > MaxNamed ? " and others" : "");
+        string.Join(", ", names.Take(MaxNamed).Select(name => $"'{name}'"))
+        + (names.Count > MaxNamed ? " and others" : "");
 }

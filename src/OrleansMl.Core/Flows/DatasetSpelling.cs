@@ -22,15 +22,26 @@ internal static class DatasetSpelling
     private static MappingNode Toggle(MappingNode mapping, DatasetVersionId version) =>
         mapping with
         {
-            Entries = [.. mapping.Entries.Select(entry => KeyValuePair.Create(entry.Key, Toggle(entry.Key.Text, entry.Value, version)))],
+            Entries =
+            [
+                .. mapping.Entries.Select(entry =>
+                    KeyValuePair.Create(entry.Key, Toggle(entry.Key.Text, entry.Value, version))
+                ),
+            ],
         };
 
     private static DocumentNode Toggle(string key, DocumentNode value, DatasetVersionId version) =>
         (key, value) switch
         {
             (_, MappingNode nested) => Toggle(nested, version),
-            ("dataset", ScalarNode name) when name.Text == version.Name => name with { Text = $"{version}" },
-            ("dataset", ScalarNode name) when name.Text == $"{version}" => name with { Text = version.Name },
+            ("dataset", ScalarNode name) when name.Text == version.Name => name with
+            {
+                Text = $"{version}",
+            },
+            ("dataset", ScalarNode name) when name.Text == $"{version}" => name with
+            {
+                Text = version.Name,
+            },
             _ => value,
         };
 }

@@ -14,5 +14,7 @@ public sealed record PlannedStep(
 {
     /// <summary>The values that the step refers to, such as <c>train.version</c>.</summary>
     public IEnumerable<string> References =>
-        (Document.With?.Names ?? []).Union(Document.ForEach?.Names ?? []).Union(Condition?.Names ?? []);
+        (Document.With?.Names ?? [])
+            .Union(Document.ForEach?.Names ?? [])
+            .Union(Condition?.Names ?? []);
 }

@@ -79,9 +79,10 @@ public sealed class ScheduleTimes
             catch (CronFormatException error)
             {
                 var fields = spec.Cron.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
-                problem = fields.Length == 5
-                    ? $"cron: '{spec.Cron}' is invalid. {error.Message.Replace(CronosPreamble, "", StringComparison.Ordinal)}"
-                    : $"cron: expected five fields (minute, hour, day of month, month, day of week), got '{spec.Cron}': {error.Message}";
+                problem =
+                    fields.Length == 5
+                        ? $"cron: '{spec.Cron}' is invalid. {error.Message.Replace(CronosPreamble, "", StringComparison.Ordinal)}"
+                        : $"cron: expected five fields (minute, hour, day of month, month, day of week), got '{spec.Cron}': {error.Message}";
             }
         }
         return false;

@@ -54,7 +54,12 @@ internal static class Finalists
         };
 
     /// <summary>Adds a note on why the final model is a single trial other than the best one.</summary>
-    public static SearchState NotePassedOver(SearchState state, SearchTrial best, SearchTrial chosen, bool isLate)
+    public static SearchState NotePassedOver(
+        SearchState state,
+        SearchTrial best,
+        SearchTrial chosen,
+        bool isLate
+    )
     {
         var note = isLate
             ? $"Trial {best.Number} ({best.Space}) scored best, but there was no time left to train it on all rows. Increase the budget."

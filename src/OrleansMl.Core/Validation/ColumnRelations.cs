@@ -37,7 +37,8 @@ internal sealed class ColumnRelations(
         if (drifted.Count == 0)
             return found;
 
-        var remaining = sound.Concat(drifted)
+        var remaining = sound
+            .Concat(drifted)
             .ExceptBy(found.Select(anomaly => anomaly.Column), place => columns[place].Column.Name);
         return found.Concat(Find([.. remaining.Order()], hasDrift: true)).Take(MostNamed);
     }
@@ -49,11 +50,14 @@ internal sealed class ColumnRelations(
         return Variance(before.Rows..) >= LeastKeptVariance * Variance(..before.Rows);
 
         double Variance(Range range) =>
-            column.Values.Take(column.Told).Sum(aspect => Math.Pow(TensorPrimitives.StdDev<double>(aspect.AsSpan(range)), 2));
+            column
+                .Values.Take(column.Told)
+                .Sum(aspect => Math.Pow(TensorPrimitives.StdDev<double>(aspect.AsSpan(range)), 2));
     }
 
     private IEnumerable<DataAnomaly> Find(IReadOnlyList<int> places, bool hasDrift) =>
-        Parts(places).SelectMany(part => Compare(part, TwoSampleTests.Alarm / places.Count, hasDrift));
+        Parts(places)
+            .SelectMany(part => Compare(part, TwoSampleTests.Alarm / places.Count, hasDrift));
 
     private IEnumerable<List<ColumnAspects>> Parts(IReadOnlyList<int> places)
     {
@@ -83,7 +87,9 @@ internal sealed class ColumnRelations(
             var lost = all.Select(one =>
                     LostRelation.Find(one.Column, one.Said[..one.Column.Told], before.Rows, alarm)
                 )
-                .Where(one => !hasDrift || (one is { IsComplete: true } && IsUnordered(one.Column.Column)))
+                .Where(one =>
+                    !hasDrift || (one is { IsComplete: true } && IsUnordered(one.Column.Column))
+                )
                 .MaxBy(one => one?.Loss);
             var stray = all.SelectMany(one =>
                     UnexpectedMissingValues.Find(one.Column, one.Said, before.Rows)
@@ -104,7 +110,7 @@ internal sealed class ColumnRelations(
         }
     }
 
-    // Two time series can move together for months and then part. Shuffled values follow no course over time.
+    // Two time series can move together for months and then diverge. Shuffled values, unlike a time series, are not autocorrelated.
     private bool IsUnordered(int place) => !TimeOrder.IsAutocorrelated(rows, place);
 
     /// <summary>How much two columns have lost of what they shared.</summary>

@@ -29,7 +29,10 @@ internal sealed class DriftSeverity(
                 .TakeWhile(column => column.Column.Name != difference.Column)
                 .Count();
             if (FindFault(difference, index) is { } fault)
-                yield return Explain(difference, index, fault) with { Blocks = true };
+                yield return Explain(difference, index, fault) with
+                {
+                    Blocks = true,
+                };
             else
                 yield return difference with
                 {
@@ -42,24 +45,34 @@ internal sealed class DriftSeverity(
 
     private DataAnomaly Explain(DataAnomaly difference, int index, string fault)
     {
-        if (difference.Kind is not AnomalyKind.Distribution || FindPlaceholder(index) is not { } placeholder || fault != AskAbout(placeholder))
+        if (
+            difference.Kind is not AnomalyKind.Distribution
+            || FindPlaceholder(index) is not { } placeholder
+            || fault != AskAbout(placeholder)
+        )
             return difference with { Text = $"{difference.Text}. {fault}" };
 
         // A few placeholders hardly change a distribution, so the drift's text and examples would point at harmless rows.
         var sample = rows.Sample;
         return difference with
         {
-            Text = $"'{difference.Column}' contains {placeholder}, but was never negative before. {fault}",
-            Examples = sample.Show(index, Enumerable.Range(0, sample.Rows).Where(row => sample[index][row] == placeholder)),
+            Text =
+                $"'{difference.Column}' contains {placeholder}, but was never negative before. {fault}",
+            Examples = sample.Show(
+                index,
+                Enumerable.Range(0, sample.Rows).Where(row => sample[index][row] == placeholder)
+            ),
         };
     }
 
     private double? FindPlaceholder(int index) =>
-        columns[index].Statistics.Minimum >= 0 && rows.CountsOf(index).Minimum is (-99 or -999 or -9_999 or -99_999) and var placeholder
+        columns[index].Statistics.Minimum >= 0
+        && rows.CountsOf(index).Minimum is (-99 or -999 or -9_999 or -99_999) and var placeholder
             ? placeholder
             : null;
 
-    private static string AskAbout(double placeholder) => $"Is {placeholder} a placeholder for missing values?";
+    private static string AskAbout(double placeholder) =>
+        $"Is {placeholder} a placeholder for missing values?";
 
     private bool ShowsTime(int index)
     {
@@ -170,7 +183,10 @@ internal sealed class DriftSeverity(
         if (gone.Count == 0 || lost < leastLost || unknown < lost / 2)
             return null;
 
-        var names = string.Join(", ", gone.Take(MostNamed).Select(bin => $"'{column.Profile.Label(bin)}'"));
+        var names = string.Join(
+            ", ",
+            gone.Take(MostNamed).Select(bin => $"'{column.Profile.Label(bin)}'")
+        );
         return gone.Count == 1
             ? $"{names} no longer occurs: was it renamed?"
             : $"{names}{(gone.Count > MostNamed ? " and others" : "")} no longer occur: were they renamed?";

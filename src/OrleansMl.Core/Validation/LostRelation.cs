@@ -22,7 +22,8 @@ internal sealed record LostRelation(
 
     /// <summary>Whether a strong correlation has all but vanished, as it does when a column is shuffled.</summary>
     public bool IsComplete =>
-        Before.Correlation >= StrongCorrelation && Math.Abs(Now.Correlation) <= NegligibleFraction * Before.Correlation;
+        Before.Correlation >= StrongCorrelation
+        && Math.Abs(Now.Correlation) <= NegligibleFraction * Before.Correlation;
 
     public double Loss => Before.Correlation - Now.Correlation;
 

@@ -81,9 +81,7 @@ internal sealed class RowComparison(
             _violations.Add(repeated with { Blocks = true });
 
         var anomalies = _violations
-            .Concat(
-                new DriftSeverity(columns, rows, before, _distances).Apply(_differences)
-            )
+            .Concat(new DriftSeverity(columns, rows, before, _distances).Apply(_differences))
             .Select(expected.WithSeverity)
             .OrderByDescending(anomaly => anomaly.Blocks);
         return new DataReport
@@ -252,7 +250,11 @@ internal sealed class RowComparison(
         var name = column.Column.Name;
         var distance = Distance(name, here.Bins, there.Bins);
         _distances.Add(distance);
-        if (isTold || expected.Distances.FindExceeded(distance) is not var (measure, figure, limit, isWritten))
+        if (
+            isTold
+            || expected.Distances.FindExceeded(distance)
+                is not var (measure, figure, limit, isWritten)
+        )
             return false;
         var tests =
             2 * (column.IsCategory ? Math.Max(2, column.Statistics.Values.Count) : here.Bins.Count);

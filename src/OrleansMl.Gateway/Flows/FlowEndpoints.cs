@@ -136,15 +136,26 @@ internal static class FlowEndpoints
         {
             Steps = plan.Steps.ToDictionary(step => step.Name, step => step.Needs),
             Next = next,
-            Warnings = [.. await FindMissingSourcesAsync(plan, context), .. steps.FindUnknownResults(plan)],
+            Warnings =
+            [
+                .. await FindMissingSourcesAsync(plan, context),
+                .. steps.FindUnknownResults(plan),
+            ],
         };
     }
 
-    private static async Task<List<string>> FindMissingSourcesAsync(FlowPlan plan, HttpContext context)
+    private static async Task<List<string>> FindMissingSourcesAsync(
+        FlowPlan plan,
+        HttpContext context
+    )
     {
         // Callers must not learn whether a resource exists that they cannot read.
-        var sources = plan.Document.Triggers.SelectMany(trigger => trigger.GetUses())
-            .Where(use => ResourceName.IsValid(use.Name) && Caller.May(context, Permission.Read, use.Kind, use.Name));
+        var sources = plan
+            .Document.Triggers.SelectMany(trigger => trigger.GetUses())
+            .Where(use =>
+                ResourceName.IsValid(use.Name)
+                && Caller.May(context, Permission.Read, use.Kind, use.Name)
+            );
 
         List<string> warnings = [];
         foreach (var source in sources)
@@ -157,12 +168,25 @@ internal static class FlowEndpoints
         return warnings;
     }
 
-    private static async Task<bool> IsMissingAsync(ResourceKind kind, string name, HttpContext context) =>
+    private static async Task<bool> IsMissingAsync(
+        ResourceKind kind,
+        string name,
+        HttpContext context
+    ) =>
         kind switch
         {
-            ResourceKind.Dataset => await context.Grain<IDatasetGrain>(name).GetAsync(context.RequestAborted) is null,
-            ResourceKind.Model => await context.Grain<IModelGrain>(name).GetAsync(context.RequestAborted) is null,
-            ResourceKind.Flow => await context.Grain<IFlowGrain>(name).GetAsync(context.RequestAborted) is null,
+            ResourceKind.Dataset => await context
+                .Grain<IDatasetGrain>(name)
+                .GetAsync(context.RequestAborted)
+                is null,
+            ResourceKind.Model => await context
+                .Grain<IModelGrain>(name)
+                .GetAsync(context.RequestAborted)
+                is null,
+            ResourceKind.Flow => await context
+                .Grain<IFlowGrain>(name)
+                .GetAsync(context.RequestAborted)
+                is null,
             _ => false,
         };
 

@@ -99,7 +99,10 @@ internal sealed class ScoringWork(
             projects.Require(work.Id, ResourceUses.Of(work.Document.Spec));
 
             if (chunk.Index == 0 && await FindBlockWarningAsync() is { } warning)
-                chunk = chunk with { Notes = (chunk.Notes ?? new JobNotes()) with { BlockedDataWarning = warning } };
+                chunk = chunk with
+                {
+                    Notes = (chunk.Notes ?? new JobNotes()) with { BlockedDataWarning = warning },
+                };
 
             _rowsDone += InferenceJobState.RowsOf([chunk]);
             await work.ReportAsync(
@@ -125,7 +128,11 @@ internal sealed class ScoringWork(
 
         private async Task<string?> FindBlockWarningAsync() =>
             work.Document.Spec.Dataset is { } dataset
-                ? await GrainRetry.CallAsync(() => BlockedRows.FindWarningAsync(grains, dataset, stop), time, stop)
+                ? await GrainRetry.CallAsync(
+                    () => BlockedRows.FindWarningAsync(grains, dataset, stop),
+                    time,
+                    stop
+                )
                 : null;
     }
 }

@@ -94,7 +94,10 @@ internal sealed partial class TrainingRunGrain
     }
 
     /// <summary>Runs after training, so that it also covers a version that was blocked during the run.</summary>
-    private async Task<AttemptResult> WarnOfBlockedRowsAsync(AttemptResult result, CancellationToken cancellationToken)
+    private async Task<AttemptResult> WarnOfBlockedRowsAsync(
+        AttemptResult result,
+        CancellationToken cancellationToken
+    )
     {
         var source = Spec.Data?.Source ?? Spec.Dataset;
         var message = await BlockedRows.FindWarningAsync(GrainFactory, source, cancellationToken);
@@ -105,7 +108,11 @@ internal sealed partial class TrainingRunGrain
         if (result.Warnings is null)
             return result with { Notes = [.. result.Notes, message] };
 
-        var warning = new TrainingWarning { Code = TrainingWarningCodes.BlockedData, Message = message };
+        var warning = new TrainingWarning
+        {
+            Code = TrainingWarningCodes.BlockedData,
+            Message = message,
+        };
         return result with { Warnings = [warning, .. result.Warnings] };
     }
 

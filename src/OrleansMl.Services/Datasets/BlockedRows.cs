@@ -27,7 +27,9 @@ public static class BlockedRows
             return $"Dataset version {id} is blocked, so results based on it may be wrong. {advice}";
 
         var version = await grain.DescribeVersionAsync(id.Version, cancellationToken);
-        var inherited = version?.Shards.FirstOrDefault(shard => blocked.Contains(shard.GetImportVersion()));
+        var inherited = version?.Shards.FirstOrDefault(shard =>
+            blocked.Contains(shard.GetImportVersion())
+        );
         return inherited is null
             ? null
             : $"Dataset version {id} contains rows of the blocked version {id.Name}@{inherited.GetImportVersion()}, so results based on it may be wrong. {advice}";

@@ -101,7 +101,9 @@ internal sealed class BlockingPlan(
 
         _shards.RemoveAll(part => part.Import == number);
         _changes.Add($"without the rows of {version.Id}");
-        _notes.Add($"This version's {Plurals.Count(rows, "row was", "rows were")} removed from the dataset.");
+        _notes.Add(
+            $"This version's {Plurals.Count(rows, "row was", "rows were")} removed from the dataset."
+        );
         if (version.Parent is not null)
             return;
 

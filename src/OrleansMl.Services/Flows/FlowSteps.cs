@@ -229,7 +229,10 @@ public sealed class FlowSteps(
             return found;
 
         // Repeating a search would register a duplicate model. Its first input is its dataset version.
-        var dataset = DatasetVersionId.Parse(derivation.Inputs[0]["data/".Length..], CultureInfo.InvariantCulture);
+        var dataset = DatasetVersionId.Parse(
+            derivation.Inputs[0]["data/".Length..],
+            CultureInfo.InvariantCulture
+        );
         var respelled = DatasetSpelling.Toggle(spec.Document, dataset);
         var hash = earlier.HashOf(kind, id, respelled, derivation.Inputs);
         return await earlier.FindAsync(kind, derivation with { Hash = hash }, stop);

@@ -25,7 +25,8 @@ public sealed class TrainStep(
     public override string Name => Kind;
 
     /// <inheritdoc/>
-    public override IReadOnlyList<string> ResultFields => ["run", "model", "version", "dataset", "promoted", "metrics", "warnings"];
+    public override IReadOnlyList<string> ResultFields =>
+        ["run", "model", "version", "dataset", "promoted", "metrics", "warnings"];
 
     /// <inheritdoc/>
     public override void Check(string document)

@@ -43,8 +43,19 @@ public sealed class WorkResultCache(
     }
 
     /// <summary>Returns the cache key of a task's document and resolved inputs.</summary>
-    internal string HashOf(WorkKind kind, string id, string document, IReadOnlyList<string> inputs) =>
-        Derivations.HashOf([kind.Name, $"{kind.Options.Version}", document, .. inputs, .. projects.CacheScopeOf(id)]);
+    internal string HashOf(
+        WorkKind kind,
+        string id,
+        string document,
+        IReadOnlyList<string> inputs
+    ) =>
+        Derivations.HashOf([
+            kind.Name,
+            $"{kind.Options.Version}",
+            document,
+            .. inputs,
+            .. projects.CacheScopeOf(id),
+        ]);
 
     /// <summary>Finished work that did the same, as long as it is kept.</summary>
     public async Task<WorkSnapshot?> FindAsync(

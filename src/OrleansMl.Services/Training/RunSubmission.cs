@@ -106,7 +106,10 @@ public sealed class RunSubmission(
         if (options.Sanity)
             await RequireSanityCheckAsync(spec, cancellationToken);
 
-        var blocked = await GetBlockNotesAsync(spec.Data?.Source ?? spec.Dataset, cancellationToken);
+        var blocked = await GetBlockNotesAsync(
+            spec.Data?.Source ?? spec.Dataset,
+            cancellationToken
+        );
 
         // Online runs are never reused, because a topic supplies different events each time.
         if (
@@ -135,11 +138,21 @@ public sealed class RunSubmission(
             cancellationToken
         );
         // A run only stores its notes after training, but the submitter needs them now.
-        return run.Notes.Count == 0 ? run with { Notes = [.. blocked, .. notes, .. warnings] } : run;
+        return run.Notes.Count == 0
+            ? run with
+            {
+                Notes = [.. blocked, .. notes, .. warnings],
+            }
+            : run;
     }
 
-    private async Task<IReadOnlyList<string>> GetBlockNotesAsync(DatasetVersionId source, CancellationToken cancellationToken) =>
-        await BlockedRows.FindWarningAsync(grains, source, cancellationToken) is { } warning ? [warning] : [];
+    private async Task<IReadOnlyList<string>> GetBlockNotesAsync(
+        DatasetVersionId source,
+        CancellationToken cancellationToken
+    ) =>
+        await BlockedRows.FindWarningAsync(grains, source, cancellationToken) is { } warning
+            ? [warning]
+            : [];
 
     private Task RequireSanityCheckAsync(
         TrainingRunSpec spec,

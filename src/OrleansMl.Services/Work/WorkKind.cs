@@ -86,7 +86,11 @@ internal sealed class WorkKind<TWork, TDocument, TResult>(string name, WorkKindR
         typeof(TDocument).GetProperties().Any(p => p.IsDefined(typeof(KeyAttribute)));
 
     public override IReadOnlyList<string> ResultFields =>
-        [.. ContractsJson.Options.GetTypeInfo(typeof(TResult)).Properties.Select(property => property.Name)];
+        [
+            .. ContractsJson
+                .Options.GetTypeInfo(typeof(TResult))
+                .Properties.Select(property => property.Name),
+        ];
 
     public override void Check(string document) => Read(document);
 

@@ -128,7 +128,10 @@ public sealed class BlockedVersionsTests(CasesSilo silo) : IDisposable
         await DoAsync("import", "doubted", Write("doubted-1.csv", $"x,y\n{rows}"));
         await DoAsync("append", "doubted", Write("doubted-2.csv", "x,y\n60,1\n"));
         await DoAsync("append", "doubted", Write("doubted-3.csv", "x,y\n61,2\n"));
-        Assert.Contains("1 row was removed", await DoAsync("block", "doubted@2", "--reason", "doubt"));
+        Assert.Contains(
+            "1 row was removed",
+            await DoAsync("block", "doubted@2", "--reason", "doubt")
+        );
         var config = Write(
             "doubted.yaml",
             "{ model: doubted, dataset: doubted@2, input_features: [{ name: x, type: number }], output_features: [{ name: y, type: number }], model_type: trees, trees: { num_iterations: 2 } }"

@@ -167,7 +167,10 @@ public sealed class ExampleFlowTests : IAsyncDisposable
         Assert.Equal(before, await LatestAsync());
 
         async Task<int> LatestAsync() =>
-            (await Oml("model", "show", "proved", "--json")).Done().Json.GetProperty("latestVersion").GetInt32();
+            (await Oml("model", "show", "proved", "--json"))
+                .Done()
+                .Json.GetProperty("latestVersion")
+                .GetInt32();
     }
 
     private async Task The_check_warns_about_unknown_results_and_trigger_sources()

@@ -114,7 +114,13 @@ public sealed class LabelingFunctionTests(CasesSilo silo) : FeatureCases(silo), 
         var result = await _client.Labelings.ApplyAsync("out", cancellationToken: Token);
 
         Assert.Equal((4, 1, 1), (result.HumanRows, result.FunctionRows, result.UncoveredRows));
-        Assert.DoesNotContain("gold", Assert.Single(result.Notes, note => note.Contains("would leak", StringComparison.Ordinal)));
+        Assert.DoesNotContain(
+            "gold",
+            Assert.Single(
+                result.Notes,
+                note => note.Contains("would leak", StringComparison.Ordinal)
+            )
+        );
         var rows = await ReadRowsAsync("out-labeled");
         Assert.Equal(
             [

@@ -53,7 +53,16 @@ public sealed class ModelCommandTests : IDisposable
             clearedAt = "2026-01-01T00:05:00Z",
         };
         gateway.OnJson("GET", "/api/v1/models/churn/alerts", new object[] { alert, cleared });
-        gateway.OnJson("GET", "/api/v1/models/churn/serving", new { model = "churn", revision = 1, policy = new { } });
+        gateway.OnJson(
+            "GET",
+            "/api/v1/models/churn/serving",
+            new
+            {
+                model = "churn",
+                revision = 1,
+                policy = new { },
+            }
+        );
         gateway.OnJson(
             "GET",
             "/api/v1/models/churn/watch",

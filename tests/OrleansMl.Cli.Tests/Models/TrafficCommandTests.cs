@@ -140,7 +140,11 @@ public sealed class TrafficCommandTests : IDisposable
             .OnJson("GET", "/api/v1/models/fashion/serving", serving)
             .OnJson("PUT", "/api/v1/models/fashion/serving", serving);
         var file = Path.Combine(_folder, "policy.json");
-        await File.WriteAllTextAsync(file, """{"watch":{}}""", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            file,
+            """{"watch":{}}""",
+            TestContext.Current.CancellationToken
+        );
 
         await CliRun.Of(gateway, "model", "traffic", "set", "fashion", "--none");
         var replaced = await CliRun.Of(gateway, "model", "serving", "fashion", file);

@@ -128,7 +128,10 @@ public sealed class SeasonalDataTests : IDisposable
 
         var report = await CheckAgainstJanuaryAsync(rows, "block: [relation]");
 
-        Assert.Contains(report.Anomalies, anomaly => anomaly is { Kind: AnomalyKind.Distribution, Column: "minutes" });
+        Assert.Contains(
+            report.Anomalies,
+            anomaly => anomaly is { Kind: AnomalyKind.Distribution, Column: "minutes" }
+        );
         Assert.Equal(isShuffled, report.IsBlocked);
         Assert.Matches("not checked for relations.*'fahrenheit'", report.Note);
     }
@@ -148,7 +151,10 @@ public sealed class SeasonalDataTests : IDisposable
         Assert.Equal(["-999 (rows.csv, line 2)"], placeholder.Examples);
     }
 
-    private async Task<DataReport> CheckAgainstJanuaryAsync(IEnumerable<object?[]> rows, string expectations)
+    private async Task<DataReport> CheckAgainstJanuaryAsync(
+        IEnumerable<object?[]> rows,
+        string expectations
+    )
     {
         Assert.True(DataExpectations.TryParse(expectations, out var expected, out _));
         var dataset = Import.Commit(await ImportAsync(Month(1), null));

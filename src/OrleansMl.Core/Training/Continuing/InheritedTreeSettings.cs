@@ -32,16 +32,36 @@ internal static class InheritedTreeSettings
             NumLeaves = Inherit("num_leaves", own.NumLeaves, earlier.NumLeaves),
             MaxDepth = Inherit("max_depth", own.MaxDepth, earlier.MaxDepth),
             MinDataInLeaf = Inherit("min_data_in_leaf", own.MinDataInLeaf, earlier.MinDataInLeaf),
-            MinSumHessianInLeaf = Inherit("min_sum_hessian_in_leaf", own.MinSumHessianInLeaf, earlier.MinSumHessianInLeaf),
-            FeatureFraction = Inherit("feature_fraction", own.FeatureFraction, earlier.FeatureFraction),
-            BaggingFraction = Inherit("bagging_fraction", own.BaggingFraction, earlier.BaggingFraction),
+            MinSumHessianInLeaf = Inherit(
+                "min_sum_hessian_in_leaf",
+                own.MinSumHessianInLeaf,
+                earlier.MinSumHessianInLeaf
+            ),
+            FeatureFraction = Inherit(
+                "feature_fraction",
+                own.FeatureFraction,
+                earlier.FeatureFraction
+            ),
+            BaggingFraction = Inherit(
+                "bagging_fraction",
+                own.BaggingFraction,
+                earlier.BaggingFraction
+            ),
             ExtraTrees = Inherit("extra_trees", own.ExtraTrees, earlier.ExtraTrees),
             LambdaL1 = Inherit("lambda_l1", own.LambdaL1, earlier.LambdaL1),
             LambdaL2 = Inherit("lambda_l2", own.LambdaL2, earlier.LambdaL2),
-            MinGainToSplit = Inherit("min_gain_to_split", own.MinGainToSplit, earlier.MinGainToSplit),
+            MinGainToSplit = Inherit(
+                "min_gain_to_split",
+                own.MinGainToSplit,
+                earlier.MinGainToSplit
+            ),
             MaxBin = Inherit("max_bin", own.MaxBin, earlier.MaxBin),
             CatSmooth = Inherit("cat_smooth", own.CatSmooth, earlier.CatSmooth),
-            MinDataPerGroup = Inherit("min_data_per_group", own.MinDataPerGroup, earlier.MinDataPerGroup),
+            MinDataPerGroup = Inherit(
+                "min_data_per_group",
+                own.MinDataPerGroup,
+                earlier.MinDataPerGroup
+            ),
             MonotoneConstraints =
                 constraints.Count == 0
                     ? own.MonotoneConstraints
@@ -63,7 +83,9 @@ internal static class InheritedTreeSettings
     public static IReadOnlyList<string> Notes(IReadOnlyList<ChosenKey> inherited, ModelStart start)
     {
         var settings = string.Join(", ", inherited.Select(key => $"{key.Path} = {key.Value}"));
-        return inherited.Count == 0 ? [] : [$"Settings inherited from {start.Version}: {settings}."];
+        return inherited.Count == 0
+            ? []
+            : [$"Settings inherited from {start.Version}: {settings}."];
     }
 
     private static Dictionary<string, int> ConstraintsOf(TrainingConfig config, ModelStart start)
@@ -74,7 +96,9 @@ internal static class InheritedTreeSettings
 
         return start
             .Plan.Inputs.Where(earlier => config.Inputs.Any(input => input.Name == earlier.Name))
-            .Select(input => (input.Name, Direction: start.Plan.Trees!.DirectionOf(input.Name, input.Column)))
+            .Select(input =>
+                (input.Name, Direction: start.Plan.Trees!.DirectionOf(input.Name, input.Column))
+            )
             .Where(input => input.Direction != 0)
             .ToDictionary();
     }

@@ -64,7 +64,10 @@ internal static class SplitWarnings
     }
 
     /// <summary>The user named the group, so no evidence is needed that its rows are related.</summary>
-    private static IReadOnlyList<TrainingWarning> OfUngroupedTestRows(SplitPolicy splits, string? group)
+    private static IReadOnlyList<TrainingWarning> OfUngroupedTestRows(
+        SplitPolicy splits,
+        string? group
+    )
     {
         if (group is null || splits.Group is not null)
             return [];
@@ -82,7 +85,10 @@ internal static class SplitWarnings
     }
 
     /// <summary>A split by time and group holds out later rows only if the groups are short-lived.</summary>
-    private static IReadOnlyList<TrainingWarning> OfOverlappingPeriods(DatasetManifest dataset, RowDependenceCheck check)
+    private static IReadOnlyList<TrainingWarning> OfOverlappingPeriods(
+        DatasetManifest dataset,
+        RowDependenceCheck check
+    )
     {
         if (dataset.Splits is not { Time: { } column, Group: { } group })
             return [];

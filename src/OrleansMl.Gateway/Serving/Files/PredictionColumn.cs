@@ -41,7 +41,9 @@ internal sealed class PredictionColumn
         if (_isProbability)
             return "each row's predicted class, not of one fixed class";
 
-        return signature.Outputs.Any(o => o.Datatype == "BOOL" && $"{o.Name}_probability" == _output)
+        return signature.Outputs.Any(o =>
+            o.Datatype == "BOOL" && $"{o.Name}_probability" == _output
+        )
             ? "true, even in rows where false is predicted"
             : null;
     }

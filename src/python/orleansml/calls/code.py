@@ -72,7 +72,7 @@ class CodeCalls(TaskCalls):
         if output is not None and not Path(output).parent.is_dir():
             raise InvalidInputError(f"output: the folder {Path(output).parent} does not exist.")
         if Path(path).is_dir() and "entry" not in options:
-            raise InvalidInputError(f"{path} is a folder. Name the notebook in it with entry=.")
+            raise InvalidInputError(f"{path} is a folder. Use entry= to choose the notebook to run.")
 
         keys = given(parameters=parameters, kernel=kernel, cell_timeout=cell_timeout)
         task = self._submit_code("notebook", Path(path), {**keys, **options})

@@ -72,7 +72,9 @@ public sealed class PartitionsTests
     [Fact]
     public void More_devices_than_examples_are_refused()
     {
-        var error = Assert.Throws<InvalidInputException>(() => Partitions.Shards(Classes, 3_001, 2, 1));
+        var error = Assert.Throws<InvalidInputException>(() =>
+            Partitions.Shards(Classes, 3_001, 2, 1)
+        );
 
         Assert.Contains("Cannot split 6000 examples into 6002 partitions", error.Message);
     }

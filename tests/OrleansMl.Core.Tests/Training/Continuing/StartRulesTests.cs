@@ -78,11 +78,7 @@ public sealed class StartRulesTests
             Manifests.Values("segment", ColumnKind.Text, ("gold", 300), ("none", 700))
         );
         var start = new ModelStart("m@1", TrainingPlanner.Plan(Trees, customers).Model, null);
-        Refuse(
-            "",
-            "m@1 is a boosted tree model; set 'model_type: trees'",
-            "model_type: trees"
-        );
+        Refuse("", "m@1 is a boosted tree model; set 'model_type: trees'", "model_type: trees");
         Refuse(
             "",
             "the trees of m@1 also need the columns 'city'",
@@ -125,7 +121,14 @@ public sealed class StartRulesTests
             $"{Trees}\nstart_from: m@1\ntrees: {{ num_leaves: 31 }}"
         );
 
-        var plan = TrainingPlanner.Plan(config, dataset, start: start with { KeepsInputTypes = true });
+        var plan = TrainingPlanner.Plan(
+            config,
+            dataset,
+            start: start with
+            {
+                KeepsInputTypes = true,
+            }
+        );
 
         var expected = tuned.Model.Trees! with { NumIterations = 100, NumLeaves = 31 };
         Assert.Equivalent(expected, plan.Model.Trees);
