@@ -75,7 +75,8 @@ internal sealed class JobWorld : IAsyncDisposable
                 // A job whose activation died is woken by its reminder: by the test's clock as well.
                 services.AddKeyedSingleton<TimeProvider>(
                     Orleans.Reminders.ReminderTimeProviderNames.Reminders,
-                    static (provider, _) => provider.GetRequiredService<TimeProvider>()
+                    static (provider, _) =>
+                        new ReminderClock(provider.GetRequiredService<TimeProvider>())
                 );
                 services.AddSingleton<IUpdateLedger>(parts.Ledger);
                 services.AddSingleton<ISecureMessages>(parts.Messages);
