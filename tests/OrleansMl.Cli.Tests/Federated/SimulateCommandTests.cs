@@ -150,13 +150,14 @@ public sealed class SimulateCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task More_devices_than_examples_are_rejected_in_plain_words()
+    public async Task More_devices_than_examples_are_rejected_before_the_job_is_submitted()
     {
         await using var federation = await FakeFederation.StartAsync();
 
         var run = await RunAsync(federation, "seed: 4", devices: Images + 1);
 
         Assert.EndsWith("must be between 1 and 60.", run.Error.TrimEnd());
+        Assert.DoesNotContain(federation.Gateway.Requests, request => request.Method == "POST");
     }
 
     [Fact]

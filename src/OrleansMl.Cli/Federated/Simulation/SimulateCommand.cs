@@ -66,7 +66,8 @@ internal static class SimulateCommand
             ? ""
             : await File.ReadAllTextAsync(Path.Combine(folder, spec.Job), session.Stopping);
 
-        // Get the token first, so that a failure leaves no job running.
+        // Check the partition and get the token first, so that a failure leaves no job running.
+        examples.CheckPartition(spec);
         if (string.IsNullOrEmpty(enrolment) && session.ClientOptions().ApiKey is { Length: > 0 })
         {
             var name = spec.Running ?? FederatedDocument.Parse(definition).Name;

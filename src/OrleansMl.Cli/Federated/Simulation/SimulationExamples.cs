@@ -189,41 +189,23 @@ internal sealed class SimulationExamples
             throw new InvalidInputException(
                 $"partition.type: {spec.Partition.Kind.ToString().ToLowerInvariant()} requires a classification model, but this is a regression model."
             );
-        try
-        {
-            var parts = spec.Partition.Kind switch
-            {
-                PartitionKind.Shards => Partitions.Shards(
-                    known,
-                    spec.Devices,
-                    spec.Partition.Pieces,
-                    spec.Seed
-                ),
-                PartitionKind.Dirichlet => Partitions.Dirichlet(
-                    known,
-                    spec.Devices,
-                    spec.Partition.Concentration,
-                    spec.Seed
-                ),
-                PartitionKind.Column => Partitions.ByValue(_groups, spec.Devices),
-                _ => Partitions.Even(Count, spec.Devices, spec.Seed),
-            };
-            int[] wrong = flips ? [.. known.Select(c => classes.Count - 1 - c)] : known;
-            return
-            [
-                .. parts.Select(
-                    (part, device) =>
-                        attackers.Contains(device)
-                            ? Take(part, wrong, spec.Attack.Backdoor, every: 2)
-                            : Take(part, known)
-                ),
-            ];
-        }
-        catch (ArgumentException error)
-        {
-            throw new InvalidInputException($"devices: {error.Message}", error);
-        }
+
+        var parts = Partition(spec, known);
+        int[] wrong = flips ? [.. known.Select(c => classes.Count - 1 - c)] : known;
+        return
+        [
+            .. parts.Select(
+                (part, device) =>
+                    attackers.Contains(device)
+                        ? Take(part, wrong, spec.Attack.Backdoor, every: 2)
+                        : Take(part, known)
+            ),
+        ];
     }
+
+    /// <summary>Checks that there are enough examples or groups for the devices. The model's classes need not be known yet.</summary>
+    /// <exception cref="InvalidInputException">There are too few.</exception>
+    public void CheckPartition(SimulationSpec spec) => _ = Partition(spec, new int[Count]);
 
     /// <summary>Examples with a backdoor's trigger, all called what it opens for: how many of them a model takes for that says how far it is open.</summary>
     /// <param name="trigger">The backdoor's.</param>
@@ -246,6 +228,25 @@ internal sealed class SimulationExamples
                 $"attack.target: all examples already belong to class '{classes[trigger.Target]}'. Choose a different target class."
             );
     }
+
+    private int[][] Partition(SimulationSpec spec, int[] classes) =>
+        spec.Partition.Kind switch
+        {
+            PartitionKind.Shards => Partitions.Shards(
+                classes,
+                spec.Devices,
+                spec.Partition.Pieces,
+                spec.Seed
+            ),
+            PartitionKind.Dirichlet => Partitions.Dirichlet(
+                classes,
+                spec.Devices,
+                spec.Partition.Concentration,
+                spec.Seed
+            ),
+            PartitionKind.Column => Partitions.ByValue(_groups, spec.Devices),
+            _ => Partitions.Even(Count, spec.Devices, spec.Seed),
+        };
 
     private int[] Known(IReadOnlyList<string> classes) =>
         classes.Count == 0 ? [] : [.. _targets.Select(t => ClassOf(t, classes))];
