@@ -61,6 +61,7 @@ public static class TrainingPlanner
         ArgumentNullException.ThrowIfNull(config);
         ArgumentNullException.ThrowIfNull(dataset);
         var reading = new PlanReading(limits ?? TrainingConfigLimits.Default, config.Places);
+        var withRealStatistics = dataset;
         dataset = DeclaredStatistics.Apply(config, dataset, reading);
         if (reading.Failed)
         {
@@ -111,6 +112,7 @@ public static class TrainingPlanner
                 Notes =
                 [
                     .. config.Privacy is null ? [] : plan.Notes,
+                    .. UndeclaredCategories.Notes(listed, withRealStatistics),
                     .. JoinedRows.Notes(config, dataset),
                     .. leftOut,
                     .. completed.Members.Count > 0
@@ -123,6 +125,7 @@ public static class TrainingPlanner
                     .. start is null ? [] : StartNotes.Of(plan, start),
                     .. start is null ? [] : InheritedTreeSettings.Notes(inherited, start),
                     .. start is null ? [] : StartNotes.OfSeenRows(start, dataset),
+                    .. start is null ? [] : StartNotes.OfOtherDataset(plan, start, dataset),
                 ],
             };
         return plan is not null;

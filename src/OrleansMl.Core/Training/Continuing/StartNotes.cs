@@ -61,6 +61,26 @@ internal static class StartNotes
             ]
             : [];
 
+    /// <summary>Returns a note if the run fine-tunes an output on a dataset that lacks the start version's test rows.</summary>
+    public static IReadOnlyList<string> OfOtherDataset(
+        TrainingPlan plan,
+        ModelStart start,
+        DatasetManifest dataset
+    )
+    {
+        if (
+            start.Dataset is null
+            || start.Knows(dataset)
+            || plan.Continuation is not { Weights.Heads.Count: > 0 }
+        )
+            return [];
+
+        return
+        [
+            $"This run does not measure forgetting, because {start.Version} was trained on a different dataset, {start.Dataset}. To check, run 'oml evaluate' on that dataset for both versions.",
+        ];
+    }
+
     private static string Join(List<string> names) =>
         names.Count <= MostNamed
             ? string.Join(", ", names)

@@ -161,6 +161,21 @@ public sealed class StartRulesTests
         );
     }
 
+    [Fact]
+    public void Fine_tuning_on_another_dataset_says_that_forgetting_is_not_measured()
+    {
+        var earlier = TrainingPlanner.Plan(First, Manifests.Fashion()).Model;
+        var start = new ModelStart("fashion@1", earlier, new DatasetVersionId("last-year", 1));
+
+        var plan = TrainingPlanner.Plan(
+            $"{First}\nstart_from: fashion@1",
+            Manifests.Fashion(),
+            start: start
+        );
+
+        Assert.Matches("not measure forgetting.*last-year@1", string.Join('\n', plan.Notes));
+    }
+
     [Theory]
     [InlineData("optional", "unfreeze_after", "hash_buckets", "quantile")]
     [InlineData("if_there", "thaw_after", "places", "share")]
