@@ -39,7 +39,7 @@ internal static class TableFlags
         );
         var missing = command.Option<string[]>(
             "--missing WORD",
-            "An additional string to treat as a missing value; repeatable."
+            "An additional string to treat as a missing value. You can repeat this option."
         );
         var keepWords = command.Option<bool?>(
             "--keep-words",

@@ -15,7 +15,7 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<string[]> _datasets = command.Option<string[]>(
         "--dataset DATASET",
-        "A dataset to pass to the code, such as orders, orders@3 or NAME=orders@3; repeatable. The code reads the dataset from $OML_DATA_DIR/NAME.parquet."
+        "A dataset to pass to the code, such as orders, orders@3 or NAME=orders@3. The code reads the dataset from $OML_DATA_DIR/NAME.parquet. You can repeat this option."
     );
     private readonly Option<string?> _splitColumn = command.Option<string?>(
         "--split-column NAME",
@@ -31,7 +31,7 @@ internal sealed class CodeRunArguments(Command command)
     );
     private readonly Option<string[]> _labels = command.Option<string[]>(
         "--label NAME=VALUE",
-        "Run only on a silo that has this label; repeatable."
+        "Run only on a silo that has this label. You can repeat this option."
     );
     private readonly Option<string?> _timeout = command.Option<string?>(
         "--timeout DURATION",

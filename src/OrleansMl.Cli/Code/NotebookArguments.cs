@@ -26,22 +26,22 @@ internal sealed class NotebookArguments
         _inferred = Add(
             "-p",
             "--parameter NAME=VALUE",
-            "A notebook parameter; repeatable. The value is passed as a string unless it is a number, True, False or None."
+            "A notebook parameter. The value is passed as a string unless it is a number, True, False or None. You can repeat this option."
         );
         _strings = Add(
             "-r",
             "--parameter-raw NAME=VALUE",
-            "A notebook parameter whose value is always passed as a string; repeatable."
+            "A notebook parameter whose value is always passed as a string. You can repeat this option."
         );
         _yaml = Add(
             "-y",
             "--parameters-yaml YAML",
-            "Parameters as a YAML or JSON mapping; repeatable."
+            "Parameters as a YAML or JSON mapping. You can repeat this option."
         );
         _files = Add(
             "-f",
             "--parameters-file FILE",
-            "A YAML or JSON file with parameters; repeatable."
+            "A YAML or JSON file with parameters. You can repeat this option."
         );
 
         Option<string[]> Add(string alias, string usage, string description)

@@ -23,19 +23,19 @@ internal static class PersonalDataFlags
         {
             [PersonalDataAction.Drop] = command.Option<string[]>(
                 "--drop COLUMN",
-                "Drop this column from the imported dataset version and all later versions; repeatable."
+                "Drop this column from the imported dataset version and all later versions. You can repeat this option."
             ),
             [PersonalDataAction.Pseudonymize] = command.Option<string[]>(
                 "--pseudonymize COLUMN",
-                "Replace this column's values with keyed hashes, in this and later versions of the dataset; repeatable."
+                "Replace this column's values with keyed hashes, in this and later versions of the dataset. You can repeat this option."
             ),
             [PersonalDataAction.Redact] = command.Option<string[]>(
                 "--redact COLUMN",
-                "Replace personal data in this text column with placeholders; repeatable. Later versions of the dataset are redacted too."
+                "Replace personal data in this text column with placeholders. Later versions of the dataset are redacted too. You can repeat this option."
             ),
             [PersonalDataAction.Keep] = command.Option<string[]>(
                 "--keep COLUMN",
-                "Store this column unchanged and do not warn about personal data in it; repeatable."
+                "Store this column unchanged and do not warn about personal data in it. You can repeat this option."
             ),
         };
 

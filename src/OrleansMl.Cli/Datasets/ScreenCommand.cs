@@ -25,7 +25,7 @@ internal static class ScreenCommand
         target.Required = true;
         var except = command.Option<string[]>(
             "--except COLUMN",
-            "A column to ignore, such as a copy of the label; repeatable."
+            "A column to ignore, such as a copy of the label. You can repeat this option."
         );
         var minScore = command.Option<double?>(
             "--min-score SCORE",

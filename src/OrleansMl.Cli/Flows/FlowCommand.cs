@@ -194,7 +194,7 @@ internal static class FlowCommand
         var name = Name(command);
         var values = command.Option<string[]>(
             "--parameter NAME=VALUE",
-            "Override one of the flow's parameters; repeatable."
+            "Override one of the flow's parameters. You can repeat this option."
         );
         values.Aliases.Add("--value");
         var from = command.Option<string?>(

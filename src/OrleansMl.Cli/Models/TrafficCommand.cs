@@ -60,7 +60,7 @@ internal static class TrafficCommand
         var model = Model(command);
         var split = command.Option<string[]>(
             "--split REF=WEIGHT",
-            "A version or alias and its traffic weight; repeatable. This option does not change the traffic settings 'outcome', 'feedbackWindowSeconds' and 'aliases'."
+            "A version or alias and its traffic weight. This option does not change the traffic settings 'outcome', 'feedbackWindowSeconds' and 'aliases'. You can repeat this option."
         );
         var outcome = command.Option<string?>(
             "--outcome KIND",

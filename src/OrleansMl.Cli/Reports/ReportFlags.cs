@@ -30,11 +30,11 @@ internal static class ReportFlags
         split.AcceptOnlyFromAmong("test", "validation", "train", "all");
         var groups = command.Option<string[]>(
             "--group COLUMN",
-            "Report metrics for each value of this column; repeatable."
+            "Report metrics for each value of this column. You can repeat this option."
         );
         var settings = command.Option<string[]>(
             "--set KEY=VALUE",
-            "Set an advanced report option, such as seed=7; repeatable."
+            "Set an advanced report option, such as seed=7. You can repeat this option."
         );
 
         return (session, model) =>

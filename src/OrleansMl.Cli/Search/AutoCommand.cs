@@ -32,7 +32,7 @@ internal static class AutoCommand
         );
         var targets = command.Option<string[]>(
             "--target COLUMN",
-            "The column to predict; repeatable."
+            "The column to predict. You can repeat this option."
         );
         targets.Required = true;
         var budget = command.Option("--budget TIME", "Total time budget.", otherwise: "5m");
@@ -61,15 +61,15 @@ internal static class AutoCommand
         var group = SplitOptions.AddGroup(command);
         var except = command.Option<string[]>(
             "--except COLUMN",
-            "A column to exclude from the model's inputs; repeatable or comma-separated."
+            "A column to exclude from the model's inputs. To give several values, repeat this option or separate them with commas."
         );
         var features = command.Option<string[]>(
             "--features VIEW",
-            "Add the features of this feature view, using a point-in-time join; repeatable or comma-separated."
+            "Add the features of this feature view, using a point-in-time join. To give several values, repeat this option or separate them with commas."
         );
         var excluded = command.Option<string[]>(
             "--exclude-models FAMILY",
-            "A model family to leave out of the search: trees, extra_trees, linear, kernel or network; repeatable or comma-separated."
+            "A model family to leave out of the search: trees, extra_trees, linear, kernel or network. To give several values, repeat this option or separate them with commas."
         );
         var threshold = ThresholdOption.AddTo(command);
         var positive = command.Option<string?>(

@@ -38,7 +38,7 @@ internal static class PredictCommand
         );
         var index = command.Option<int[]>(
             "--index",
-            "Zero-based index of an image; repeatable. Default: the first image."
+            "Zero-based index of an image. Default: the first image. You can repeat this option."
         );
         index.AllowMultipleArgumentsPerToken = true;
         var explain = command.Option<string?>(

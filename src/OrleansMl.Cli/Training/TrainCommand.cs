@@ -48,7 +48,7 @@ internal static class TrainCommand
         );
         var target = command.Option<string[]>(
             "--target COLUMN",
-            "A column to predict; repeatable. Applies only with --template."
+            "A column to predict. Applies only with --template. You can repeat this option."
         );
         command.Examples(
             "oml train --template iris --target species > iris.yaml",

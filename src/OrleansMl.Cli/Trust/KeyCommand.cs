@@ -33,7 +33,7 @@ internal static class KeyCommand
         );
         var roles = command.Option<string[]>(
             "--role ROLE",
-            "The key's role: reader, predictor, trainer, developer, operator or admin; repeatable. Use PROJECT:ROLE for a role in a project."
+            "The key's role: reader, predictor, trainer, developer, operator or admin. Use PROJECT:ROLE for a role in a project. You can repeat this option."
         );
         roles.Required = true;
         roles.CompletionSources.Add(

@@ -24,7 +24,7 @@ internal static class TokenCommand
         var command = new Command("issue", "Print a token.");
         var roles = command.Option<AccessRole[]>(
             "--role",
-            "A role to grant to the token; repeatable. Default: all of the caller's roles."
+            "A role to grant to the token. Default: all of the caller's roles. You can repeat this option."
         );
         var models = command.Option<string[]>(
             "--model PATTERN",

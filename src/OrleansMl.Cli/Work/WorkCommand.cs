@@ -96,7 +96,7 @@ internal static class WorkCommand
         var command = new Command("ls", "List tasks, newest first.");
         var status = command.Option<WorkPhase[]>(
             "--status",
-            "Only tasks in this phase; repeatable."
+            "List only tasks with this status. You can repeat this option."
         );
         var limit = command.Option("--limit", "Maximum number of tasks to show.", otherwise: 50);
         var all = command.Option<bool>("--all", "Include search trials.");

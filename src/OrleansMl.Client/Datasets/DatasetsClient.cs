@@ -195,7 +195,7 @@ public sealed class DatasetsClient : IDatasetsClient
             .PutAsync<DatasetPrivacy>(GatewayContent.Json(policy), cancellationToken);
 
     /// <summary>Gets a dataset's privacy budget and the record of how the budget was spent.</summary>
-    /// <exception cref="OrleansMlException">The dataset has never been private, or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">No privacy budget was ever set for the dataset, or the cluster did not respond.</exception>
     public Task<DatasetPrivacy> GetPrivacyAsync(
         string name,
         CancellationToken cancellationToken = default
@@ -205,7 +205,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// Turns off differential privacy for a dataset, so that its rows can be read again. The dataset remembers how much of its privacy
     /// budget was spent.
     /// </summary>
-    /// <exception cref="OrleansMlException">The dataset has never been private, or the cluster did not respond.</exception>
+    /// <exception cref="OrleansMlException">No privacy budget was ever set for the dataset, or the cluster did not respond.</exception>
     public Task<DatasetPrivacy> LiftPrivacyAsync(
         string name,
         CancellationToken cancellationToken = default

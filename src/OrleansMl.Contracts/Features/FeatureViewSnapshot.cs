@@ -53,8 +53,8 @@ public sealed record FeatureViewSnapshot
     public string SavedBy { get; init; } = "";
 
     /// <summary>
-    /// The version of the model or feature view from which this view is derived. That version is pinned
-    /// when you save this view. The value is null if the source is a table.
+    /// The version of this view's source, which is a model or another feature view. Saving this view pins
+    /// the source's version. The value is null if the source is a table.
     /// </summary>
     [Id(12)]
     public string? Of { get; init; }

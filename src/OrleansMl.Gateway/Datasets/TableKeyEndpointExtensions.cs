@@ -9,12 +9,5 @@ internal static class TableKeyEndpointExtensions
     /// <summary>It reads a table, in the way that these keys say.</summary>
     public static TBuilder TakesTableKeys<TBuilder>(this TBuilder builder)
         where TBuilder : IEndpointConventionBuilder =>
-        TableKeys.Names.Aggregate(
-            builder,
-            (each, key) =>
-                each.TakesQuery(
-                    key,
-                    "An option for reading the table; see docs/guides/data/import.md."
-                )
-        );
+        TableKeys.All.Aggregate(builder, (each, key) => each.TakesQuery(key.Name, key.Description));
 }

@@ -8,20 +8,25 @@ namespace OrleansMl.Gateway.Datasets;
 /// <summary>How a table is to be read, as keys of a query or fields of a form: <c>decimal-mark=,</c>. Dashes, underscores and case don't matter.</summary>
 internal static class TableKeys
 {
-    /// <summary>The keys, as documents write them.</summary>
-    public static IReadOnlyList<string> Names { get; } =
+    /// <summary>The keys in their documented spelling, with their OpenAPI descriptions.</summary>
+    public static IReadOnlyList<(string Name, string Description)> All { get; } =
     [
-        "encoding",
-        "separator",
-        "decimal-mark",
-        "date-order",
-        "header",
-        "names",
-        "skip-lines",
-        "missing",
-        "keep-words",
-        "sheet",
+        ("encoding", "The file's text encoding, such as windows-1250."),
+        (
+            "separator",
+            "The column separator: one character, or comma, semicolon, tab, pipe, space or none."
+        ),
+        ("decimal-mark", "The decimal mark: '.' or ','."),
+        ("date-order", "The order of day and month in dates: dmy or mdy."),
+        ("header", "Whether the file has a header row: true or false."),
+        ("names", "Comma-separated column names for a file without a header row."),
+        ("skip-lines", "The number of lines to skip at the top of the file."),
+        ("missing", "A word to treat as a missing value. You can repeat this parameter."),
+        ("keep-words", "If true, words such as NA are kept as values in text columns."),
+        ("sheet", "The sheet to read from a workbook."),
     ];
+
+    public static IReadOnlyList<string> Names { get; } = [.. All.Select(key => key.Name)];
 
     /// <summary>Reads all such keys of a query; others are left to whoever knows them.</summary>
     public static TableOptions Read(IQueryCollection query)

@@ -143,7 +143,7 @@ public sealed class TypedModelTests
     {
         await RefusedAsync<Wrong, Anything>(
             "Wrong.Age has the type Single (FP32)",
-            "elements is Int64",
+            "tensor is Int64",
             "age INT64[-1,1]"
         );
         await RefusedAsync<Unknown, Anything>(
@@ -156,7 +156,7 @@ public sealed class TypedModelTests
         await RefusedAsync<Nothing, Anything>("Nothing has no public property");
         await RefusedAsync<Passenger, Elsewhere>(
             "Elsewhere.Score has the type Int64 (INT64)",
-            "elements is Single"
+            "tensor is Single"
         );
         await RefusedAsync<Passenger, NoOutput>(
             "NoOutput.Probability",

@@ -51,7 +51,7 @@ public sealed class ProviderSignInTests(SignInCluster cluster, Browser browser)
     }
 
     [Theory]
-    [InlineData("state", "(state)")]
+    [InlineData("state", "does not match any sign-in")]
     [InlineData("nonce", "(nonce)")]
     [InlineData("audience", "audience is not the console's client ID 'oml-console'")]
     [InlineData("signature", "signature is invalid")]
@@ -80,7 +80,7 @@ public sealed class ProviderSignInTests(SignInCluster cluster, Browser browser)
         using var repeated = await other.GetAsync(accepted.RequestMessage!.RequestUri, Token);
 
         Assert.Equal(HttpStatusCode.OK, accepted.StatusCode);
-        Assert.Contains("(state)", await TextAsync(repeated));
+        Assert.Contains("does not match any sign-in", await TextAsync(repeated));
     }
 
     [Fact]

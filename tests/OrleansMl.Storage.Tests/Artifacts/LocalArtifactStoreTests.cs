@@ -52,7 +52,7 @@ public sealed class LocalArtifactStoreTests : ArtifactStoreContract
             );
 
             Assert.Contains(disk, error.Message, StringComparison.Ordinal);
-            Assert.Matches("after [1-9][0-9]* bytes", error.Message);
+            Assert.Matches("after writing [1-9][0-9]* bytes", error.Message);
             Assert.Matches("has [0-9]+ bytes free", error.Message);
             Assert.Empty(Directory.EnumerateFiles(Path.Combine(disk, "staging")));
             Assert.Equal(small, await store.FindAsync(small.Id, Token));
