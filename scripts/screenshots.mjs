@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 // The browser's part of scripts/screenshots, which describes the options.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
