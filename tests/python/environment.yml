@@ -24,6 +24,8 @@ dependencies:
   - pytorch=2.10=cpu*
   - scikit-learn=1.9
   - skl2onnx=1.20
+  - torchvision=0.25=cpu*
+  - transformers=5.9
   - xgboost=3.4
   # MLflow's client, and notebooks
   - ipykernel=7.4
