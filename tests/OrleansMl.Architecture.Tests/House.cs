@@ -64,6 +64,7 @@ internal static class House
                 "OrleansMl.Contracts",
                 "OrleansMl.Core",
                 "OrleansMl.Data",
+                "OrleansMl.Engines.Onnx",
                 "OrleansMl.Engines.Torch",
             ],
             ["OrleansMl.Client"] = ["OrleansMl.Contracts", "OrleansMl.Updates"],
@@ -83,6 +84,8 @@ internal static class House
             ["TorchSharp"] = ["OrleansMl.Engines.Torch"],
             ["Google.Protobuf"] =
             [
+                "OrleansMl.Core",
+                "OrleansMl.Engines.Onnx",
                 "OrleansMl.Engines.Torch",
                 "OrleansMl.Gateway",
                 "OrleansMl.Client",

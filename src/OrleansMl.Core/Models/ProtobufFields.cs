@@ -68,12 +68,23 @@ internal static class ProtobufFields
     /// <summary>Appends a field of bytes.</summary>
     public static void Write(Stream stream, int field, ReadOnlySpan<byte> content)
     {
-        WriteVarint(stream, ((ulong)field << 3) | (ulong)ProtobufWire.Bytes);
-        WriteVarint(stream, (ulong)content.Length);
+        WriteHead(stream, field, content.Length);
         stream.Write(content);
     }
 
-    private static void WriteVarint(Stream stream, ulong value)
+    /// <summary>Appends the key and length of a field of bytes, whose content must follow.</summary>
+    public static void WriteHead(Stream stream, int field, long length)
+    {
+        WriteKey(stream, field, ProtobufWire.Bytes);
+        WriteVarint(stream, (ulong)length);
+    }
+
+    /// <summary>Appends a field's number and wire type.</summary>
+    public static void WriteKey(Stream stream, int field, ProtobufWire wire) =>
+        WriteVarint(stream, ((ulong)field << 3) | (ulong)wire);
+
+    /// <summary>Appends a variable-length integer.</summary>
+    public static void WriteVarint(Stream stream, ulong value)
     {
         for (; value >= 0x80; value >>= 7)
             stream.WriteByte((byte)(value | 0x80));

@@ -1,5 +1,5 @@
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
-using OrleansMl.Engines.Torch.Export.Ir;
-using DataType = OrleansMl.Engines.Torch.Export.Ir.TensorProto.Types.DataType;
+using OrleansMl.Core.Graphs.Ir;
+using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;
 

@@ -1,8 +1,8 @@
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;

@@ -1,7 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
-using DataType = OrleansMl.Engines.Torch.Export.Ir.TensorProto.Types.DataType;
+using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;
 

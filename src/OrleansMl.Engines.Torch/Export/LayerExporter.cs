@@ -1,6 +1,6 @@
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;

@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Engines.Torch.Export.Ir;
 using OrleansMl.Engines.Torch.Export.Trees;
-using DataType = OrleansMl.Engines.Torch.Export.Ir.TensorProto.Types.DataType;
+using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;
 

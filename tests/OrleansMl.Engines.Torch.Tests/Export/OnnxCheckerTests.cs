@@ -56,7 +56,7 @@ public sealed class OnnxCheckerTests
         var stream = new MemoryStream();
         var plan = Plans.All["cnn"];
         OnnxExporter.Write(plan, RandomParameters.Of(plan, seed: 1), stream);
-        var model = Engines.Torch.Export.Ir.ModelProto.Parser.ParseFrom(stream.ToArray());
+        var model = Core.Graphs.Ir.ModelProto.Parser.ParseFrom(stream.ToArray());
         model.Graph.Node.RemoveAt(3);
         stream.SetLength(0);
         Google.Protobuf.MessageExtensions.WriteTo(model, stream);

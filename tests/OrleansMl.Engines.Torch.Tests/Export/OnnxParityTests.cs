@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
-using OrleansMl.Engines.Torch.Export.Ir;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Training;

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Trees;
-using OrleansMl.Engines.Torch.Export.Ir;
 using static OrleansMl.Engines.Torch.Export.GraphWriter;
-using DataType = OrleansMl.Engines.Torch.Export.Ir.TensorProto.Types.DataType;
+using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export.Trees;
 

@@ -1,0 +1,259 @@
+using OrleansMl.Core.Graphs.Ir;
+
+namespace OrleansMl.Core.Graphs;
+
+/// <summary>
+/// Distinguishes a graph's parameters from its other constants, such as masks, scales and position tables. ONNX does not mark them, so
+/// the way in which each initializer is used decides, unless the file lists them.
+/// </summary>
+internal sealed class ParameterFinder
+{
+    /// <summary>Attention masks use infinity, or a number at least this large.</summary>
+    private const float MaskValue = 1e4f;
+
+    private const int InspectedElements = 1 << 16;
+
+    private static readonly string[] BufferWords = ["running_", "moving_", "mask", "inv_freq"];
+
+    private readonly OnnxModel _model;
+    private readonly GraphIndex _index;
+    private readonly bool _keepsNames;
+
+    /// <summary>The tensors that depend on a graph input.</summary>
+    private readonly HashSet<string> _activations;
+
+    /// <summary>The tensors that have passed through a layer with weights.</summary>
+    private readonly HashSet<string> _hidden = [];
+
+    private ParameterFinder(OnnxModel model)
+    {
+        (_model, _index) = (model, new GraphIndex(model.Graph));
+        _keepsNames = model.Graph.Initializer.Any(tensor => HasParameterName(tensor.Name));
+        _activations = [.. model.Graph.Input.Select(input => input.Name)];
+        foreach (var node in _index.NodesFor(model.Graph.Output.Select(output => output.Name)))
+        {
+            if (
+                node.OpType is not ("Shape" or "Size")
+                && node.AllInputs().Any(_activations.Contains)
+            )
+                _activations.UnionWith(node.Output);
+            if (node.AllInputs().Any(_hidden.Contains) || ReadsWeights(node))
+                _hidden.UnionWith(node.Output);
+        }
+    }
+
+    /// <summary>Returns the parameters in the order of the initializers.</summary>
+    /// <param name="model">The model.</param>
+    /// <param name="declared">Whether each weight is trainable, by name; null if the file does not list its weights.</param>
+    public static List<GraphParameter> Find(
+        OnnxModel model,
+        IReadOnlyDictionary<string, bool>? declared
+    )
+    {
+        var finder = new ParameterFinder(model);
+        var candidates = model
+            .Graph.Initializer.Where(tensor => tensor.Type().IsFloat() && tensor.Elements() > 0)
+            .ToList();
+
+        // Some exporters write their weights as Constant nodes.
+        if (
+            declared is null
+            && !candidates.TrueForAll(tensor => model.Literals.Contains(tensor.Name))
+        )
+            candidates.RemoveAll(tensor => model.Literals.Contains(tensor.Name));
+
+        return
+        [
+            .. candidates
+                .Select(tensor => finder.Classify(tensor, declared))
+                .OfType<GraphParameter>(),
+        ];
+    }
+
+    private static bool HasParameterName(string name) =>
+        name.EndsWith(".weight", StringComparison.Ordinal)
+        || name.EndsWith(".bias", StringComparison.Ordinal);
+
+    private static bool IsWeightInput(NodeProto node, int input) =>
+        node.OpType switch
+        {
+            "Conv" or "ConvTranspose" => input is 1 or 2,
+            "Gemm" or "MatMul" or "Einsum" => true,
+            "LSTM" or "GRU" or "RNN" => input is 1 or 2 or 3 or 7,
+            "PRelu" => input == 1,
+            _ => false,
+        };
+
+    private static bool IsNormalization(NodeProto node) =>
+        node.OpType.EndsWith("Normalization", StringComparison.Ordinal);
+
+    private static bool IsUniform(float[] values) => !values.AsSpan().ContainsAnyExcept(values[0]);
+
+    private bool ReadsWeights(NodeProto node) =>
+        IsWeightInput(node, 1)
+        || IsNormalization(node)
+        || (
+            node is { OpType: "Gather", Input: [var table, ..] }
+            && _index.InitializerOf(table) is { Dims.Count: > 1 }
+        );
+
+    private GraphParameter? Classify(
+        TensorProto tensor,
+        IReadOnlyDictionary<string, bool>? declared
+    )
+    {
+        var uses = UsesOf(tensor.Name);
+        if (uses.Count == 0)
+            return null;
+
+        var parameter = new GraphParameter(
+            tensor.Name,
+            PathOf(tensor.Name, uses[0]),
+            [.. tensor.Dims]
+        );
+        if (uses.TrueForAll(use => use is ({ OpType: "BatchNormalization" }, 3 or 4)))
+            return parameter with { StatisticOf = uses[0].Node.Input[1] };
+
+        if (declared is not null)
+            return declared.TryGetValue(tensor.Name, out var isTrainable)
+                ? parameter with
+                {
+                    IsFrozen = !isTrainable,
+                }
+                : null;
+
+        return uses.Exists(use => IsWeight(tensor, use.Node, use.Input)) ? parameter : null;
+    }
+
+    /// <summary>Returns the nodes that compute with a constant, after any nodes that only rearrange it.</summary>
+    private List<(NodeProto Node, int Input)> UsesOf(string name)
+    {
+        List<(NodeProto, int)> uses = [];
+        HashSet<string> seen = [name];
+        Queue<string> pending = new([name]);
+        while (pending.TryDequeue(out var tensor))
+        {
+            foreach (var (node, input) in _index.UsesOf(tensor))
+            {
+                if (!Rearranges(node, input))
+                    uses.Add((node, input));
+                else
+                    node.Output.Where(seen.Add).ToList().ForEach(pending.Enqueue);
+            }
+        }
+        return uses;
+    }
+
+    private bool Rearranges(NodeProto node, int input) =>
+        node.OpType switch
+        {
+            "Identity"
+            or "Cast"
+            or "CastLike"
+            or "Transpose"
+            or "Reshape"
+            or "Flatten"
+            or "Squeeze"
+            or "Unsqueeze"
+            or "Slice"
+            or "Split"
+            or "Expand"
+            or "Tile" => input == 0,
+            "Concat" => !node.Input.Any(_activations.Contains),
+            _ => false,
+        };
+
+    private bool IsWeight(TensorProto tensor, NodeProto node, int input)
+    {
+        if (HasParameterName(tensor.Name) || IsWeightInput(node, input))
+            return true;
+
+        // A normalization without parameters is exported with ones and zeros, under generated names.
+        if (IsNormalization(node))
+            return input is 1 or 2 && !IsGeneratedFill(tensor) && !IsGroupPlaceholder(tensor, node);
+
+        return node.OpType switch
+        {
+            "Gather" => input == 0 && tensor.Dims.Count > 1 && !IsBuffer(tensor),
+            "Add" or "Mul" or "Concat" => IsElementwiseWeight(tensor, node),
+            _ => false,
+        };
+    }
+
+    private bool IsElementwiseWeight(TensorProto tensor, NodeProto node)
+    {
+        if (tensor.Dims.Count == 0 || IsBuffer(tensor))
+            return false;
+        if (
+            node.OpType == "Add"
+            && node.Input.Any(name =>
+                _index.ProducerOf(name) is { OpType: "MatMul" } product
+                && !product.Input.All(_activations.Contains)
+            )
+        )
+            return true;
+
+        // Before the first layer, such constants standardize the inputs.
+        return tensor.Elements() > 1
+            && node.Input.Any(_hidden.Contains)
+            && !IsGeneratedFill(tensor);
+    }
+
+    private bool IsGeneratedFill(TensorProto tensor) =>
+        _keepsNames
+        && GeneratedNames.IsGenerated(tensor.Name)
+        && _model.ReadFloats(tensor, InspectedElements) is [0 or 1, ..] values
+        && IsUniform(values);
+
+    // PyTorch exports group normalization as an instance normalization of reshaped groups, followed by the real scale and bias.
+    private bool IsGroupPlaceholder(TensorProto tensor, NodeProto node) =>
+        node.OpType == "InstanceNormalization"
+        && _index.ProducerOf(node.Input[0])?.OpType == "Reshape"
+        && IsUniform(_model.ReadFloats(tensor, InspectedElements));
+
+    /// <summary>Recognizes masks, and sinusoidal tables by their row for position 0.</summary>
+    private bool IsBuffer(TensorProto tensor)
+    {
+        var leaf = tensor.Name[(tensor.Name.LastIndexOfAny(['.', '/']) + 1)..];
+        if (
+            !leaf.Contains("token", StringComparison.Ordinal)
+            && Array.Exists(BufferWords, word => leaf.Contains(word, StringComparison.Ordinal))
+        )
+            return true;
+
+        var values = _model.ReadFloats(tensor, InspectedElements);
+        if (Array.Exists(values, value => !(Math.Abs(value) < MaskValue)))
+            return true;
+
+        // An embedding table may begin with the zeros of its padding token.
+        var firstRow = values.Take((int)tensor.Dims[^1]).ToList();
+        return !IsUniform(values)
+            && firstRow.TrueForAll(value => value is 0 or 1)
+            && firstRow.Contains(1);
+    }
+
+    private string PathOf(string name, (NodeProto Node, int Input) use)
+    {
+        if (!GeneratedNames.IsGenerated(name))
+            return name;
+
+        var role = NodeScopes.RoleOf(use.Node, use.Input);
+        var scope = NodeScopes.Of(use.Node) is { Length: > 0 } known
+            ? known
+            : ScopeOfSibling(use.Node);
+        return scope is null ? name : $"{scope}.{role}";
+    }
+
+    /// <summary>Returns the module of a layer's other parameter, whose name the exporter may have kept.</summary>
+    private string? ScopeOfSibling(NodeProto node)
+    {
+        var sums = node
+            .Output.SelectMany(_index.UsesOf)
+            .Select(use => use.Node)
+            .Where(next => next.OpType == "Add");
+        var sibling = node
+            .Input.Concat(sums.SelectMany(sum => sum.Input))
+            .FirstOrDefault(HasParameterName);
+        return sibling?[..sibling.LastIndexOf('.')];
+    }
+}

@@ -1,0 +1,37 @@
+using System.Globalization;
+using OrleansMl.Core.Graphs.Ir;
+using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
+
+namespace OrleansMl.Core.Graphs;
+
+/// <summary>The position of a large tensor's elements in its ONNX file.</summary>
+/// <param name="Offset">The first byte.</param>
+/// <param name="Length">The number of bytes.</param>
+/// <param name="Type">The element type in the file, if the tensor has since been converted to FP32; otherwise null.</param>
+internal sealed record StoredData(long Offset, long Length, DataType? Type)
+{
+    private const string Key = "orleansml.stored";
+
+    /// <summary>Returns the position of a tensor's elements, or null if they are in memory.</summary>
+    /// <exception cref="InvalidDataException">The elements are in another file.</exception>
+    public static StoredData? Of(TensorProto tensor)
+    {
+        if (tensor.ExternalData.Count == 0)
+            return null;
+
+        if (
+            tensor.ExternalData is [{ Key: Key } entry]
+            && entry.Value.Split(' ') is [var first, var second, var third]
+            && long.TryParse(first, NumberStyles.None, null, out var offset)
+            && long.TryParse(second, NumberStyles.None, null, out var length)
+            && int.TryParse(third, NumberStyles.None, null, out var type)
+        )
+            return new StoredData(offset, length, type == 0 ? null : (DataType)type);
+
+        throw new InvalidDataException($"the tensor '{tensor.Name}' is stored in another file.");
+    }
+
+    /// <summary>Returns the position as an entry of a tensor's <c>external_data</c>.</summary>
+    public StringStringEntryProto ToEntry() =>
+        new() { Key = Key, Value = $"{Offset} {Length} {(int)(Type ?? 0)}" };
+}

@@ -1,0 +1,203 @@
+using System.Text.Json;
+using OrleansMl.Core.Graphs.Ir;
+using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
+
+namespace OrleansMl.Core.Graphs;
+
+/// <summary>
+/// An ONNX model prepared for training: it computes in FP32, and each parameter is one FP32 initializer. Preparation is deterministic,
+/// so a silo and a worker arrive at the same graph.
+/// </summary>
+public sealed class TrainableGraph
+{
+    /// <summary>The metadata key of a JSON object that lists every weight by initializer name, with whether it is trainable.</summary>
+    public const string ParametersKey = "orleansml.parameters";
+
+    /// <summary>The most nodes of a trainable graph, not counting constants.</summary>
+    public const int MaxNodes = 100_000;
+
+    /// <summary>The oldest operator set that the interpreter runs.</summary>
+    public const int MinOpset = 7;
+
+    /// <summary>From this version on, initializers need not be listed as inputs.</summary>
+    private const int MinIrVersion = 4;
+
+    private TrainableGraph(OnnxModel model)
+    {
+        var graph = model.Graph;
+        if (graph.Node.Count > MaxNodes)
+            throw new InvalidDataException(
+                $"it has {graph.Node.Count:N0} nodes, but at most {MaxNodes:N0} can be trained."
+            );
+
+        HashSet<string> constants = [.. graph.Initializer.Select(tensor => tensor.Name)];
+        graph.Input.RemoveWhere(input => constants.Contains(input.Name));
+        model.Proto.IrVersion = Math.Max(model.Proto.IrVersion, MinIrVersion);
+        WasHalfPrecision = WidenHalves(model);
+
+        var declared = ReadDeclared(model);
+        if (declared is null)
+            MergedInitializers.Separate(model);
+        Parameters = ParameterFinder.Find(model, declared);
+        NarrowDoubles(model, Parameters);
+        (Model, Index) = (model, new GraphIndex(graph));
+    }
+
+    /// <summary>The prepared model. Clone it before editing.</summary>
+    public OnnxModel Model { get; }
+
+    /// <summary>The index of its graph.</summary>
+    public GraphIndex Index { get; }
+
+    /// <summary>The weights and running statistics, in the order of the initializers.</summary>
+    public IReadOnlyList<GraphParameter> Parameters { get; }
+
+    /// <summary>Whether the file stores or computes FP16 or BF16 numbers.</summary>
+    public bool WasHalfPrecision { get; }
+
+    /// <summary>The names of the floating-point outputs, which are those that a loss can be computed from.</summary>
+    public IReadOnlyList<string> FloatOutputs =>
+        [
+            .. Model
+                .Graph.Output.Where(output => output.Type().IsFloat())
+                .Select(output => output.Name),
+        ];
+
+    /// <summary>Reads and prepares a file, which must outlive the result.</summary>
+    /// <exception cref="InvalidDataException">The file is malformed or too large. The message is a clause about the model.</exception>
+    public static TrainableGraph Read(string path) => new(OnnxModel.Read(path));
+
+    /// <summary>Returns why no output of the model can be trained, as a clause; null if one can.</summary>
+    public string? FindObstacle()
+    {
+        var obstacles = FloatOutputs.Select(output => FindObstacle([output])).ToList();
+        if (obstacles.Count > 0)
+            return obstacles.Contains(null) ? null : obstacles[0];
+
+        return Model
+                .Graph.Node.Select(GraphSupport.FindObstacle)
+                .FirstOrDefault(found => found is not null)
+            ?? "it has no floating-point output";
+    }
+
+    /// <summary>Returns why the part of the graph that computes some tensors cannot be trained, as a clause; null if it can.</summary>
+    public string? FindObstacle(IReadOnlyList<string> tensors)
+    {
+        var nodes = Index.NodesFor(tensors);
+        if (
+            nodes.Select(GraphSupport.FindObstacle).FirstOrDefault(found => found is not null) is
+            { } obstacle
+        )
+            return obstacle;
+        if (Model.Opset < MinOpset)
+            return $"it uses opset {Model.Opset}, but training needs opset {MinOpset} or later";
+
+        var sizes = InputsOf(tensors).Select(input => input.Shape()?.FirstOrDefault() ?? -1);
+        if (sizes.FirstOrDefault(size => size > 1) is > 1 and var batchSize)
+            return $"its batch size is fixed at {batchSize}; export it with a dynamic batch dimension";
+
+        return ParametersOf(tensors).Any(parameter => parameter.StatisticOf is null)
+            ? null
+            : "it has no weights";
+    }
+
+    /// <summary>Returns the parameters that some tensors depend on.</summary>
+    public IReadOnlyList<GraphParameter> ParametersOf(IReadOnlyList<string> tensors)
+    {
+        var read = ReadBy(tensors);
+        return [.. Parameters.Where(parameter => read.Contains(parameter.Name))];
+    }
+
+    /// <summary>Returns the graph inputs that some tensors depend on.</summary>
+    public IReadOnlyList<ValueInfoProto> InputsOf(IReadOnlyList<string> tensors)
+    {
+        var read = ReadBy(tensors);
+        return [.. Model.Graph.Input.Where(input => read.Contains(input.Name))];
+    }
+
+    private static Dictionary<string, bool>? ReadDeclared(OnnxModel model)
+    {
+        try
+        {
+            return model.FindMetadata(ParametersKey) is { } json
+                ? JsonSerializer.Deserialize<Dictionary<string, bool>>(json)
+                : null;
+        }
+        catch (JsonException error)
+        {
+            throw new InvalidDataException(
+                $"its metadata '{ParametersKey}' is not a JSON object of booleans.",
+                error
+            );
+        }
+    }
+
+    /// <summary>Small updates would vanish in 16-bit weights, so every 16-bit tensor becomes FP32.</summary>
+    private static bool WidenHalves(OnnxModel model)
+    {
+        var graph = model.Graph;
+        var nodes = graph.Node.SelectMany(OnnxNodes.WithNested).ToList();
+        var tensors = graph
+            .Initializer.Concat(graph.Node.SelectMany(OnnxNodes.NestedTensors))
+            .Where(tensor => IsHalf(tensor.DataType))
+            .ToList();
+        var casts = nodes
+            .SelectMany(node => node.Attribute)
+            .Where(attribute => attribute.Name is "to" or "dtype" && IsHalf(attribute.I))
+            .ToList();
+        var values = nodes
+            .SelectMany(OnnxNodes.Subgraphs)
+            .Append(graph)
+            .SelectMany(each => each.Input.Concat(each.Output).Concat(each.ValueInfo))
+            .Where(value => IsHalf((long)value.Type()))
+            .ToList();
+
+        tensors.ForEach(model.ConvertToFloat);
+        casts.ForEach(attribute => attribute.I = (long)DataType.Float);
+        values.ForEach(value => value.Type.TensorType.ElemType = (int)DataType.Float);
+        return tensors.Count + casts.Count + values.Count > 0;
+
+        static bool IsHalf(long type) => (DataType)type is DataType.Float16 or DataType.Bfloat16;
+    }
+
+    /// <summary>Optimizers and checkpoints hold FP32, so a graph in double precision reads its parameters through a cast.</summary>
+    private static void NarrowDoubles(OnnxModel model, IReadOnlyList<GraphParameter> parameters)
+    {
+        var index = new GraphIndex(model.Graph);
+        foreach (var tensor in parameters.Select(parameter => index.InitializerOf(parameter.Name)!))
+        {
+            if (tensor.Type() is not DataType.Double)
+                continue;
+
+            var wide = $"{tensor.Name}/double";
+            foreach (
+                var (node, input) in index
+                    .UsesOf(tensor.Name)
+                    .Where(use => use.Input < use.Node.Input.Count)
+            )
+                node.Input[input] = wide;
+
+            model.ConvertToFloat(tensor);
+            model.Graph.ValueInfo.RemoveWhere(value => value.Name == tensor.Name);
+            var to = new AttributeProto
+            {
+                Name = "to",
+                Type = AttributeProto.Types.AttributeType.Int,
+                I = (long)DataType.Double,
+            };
+            model.Graph.Node.Insert(
+                0,
+                new NodeProto
+                {
+                    OpType = "Cast",
+                    Input = { tensor.Name },
+                    Output = { wide },
+                    Attribute = { to },
+                }
+            );
+        }
+    }
+
+    private HashSet<string> ReadBy(IReadOnlyList<string> tensors) =>
+        [.. tensors, .. Index.NodesFor(tensors).SelectMany(OnnxNodes.AllInputs)];
+}
