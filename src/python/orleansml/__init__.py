@@ -34,6 +34,7 @@ from .run import Run
 from .screening import Screening
 from .search import Search
 from .task import Task
+from .weights import LoadedWeights
 
 __version__ = VERSION
 
@@ -62,6 +63,7 @@ evaluate = _default.evaluate
 model_report = _default.model_report
 get_run = _default.get_run
 compare_runs = _default.compare_runs
+load_weights = _default.load_weights
 deploy = _default.deploy
 predict = _default.predict
 get_model = _default.get_model
@@ -92,6 +94,7 @@ __all__ = [
     "LabeledDataset",
     "Labeling",
     "LabelingAnalysis",
+    "LoadedWeights",
     "ModelVersion",
     "NotFoundError",
     "OrleansMlError",
@@ -131,6 +134,7 @@ __all__ = [
     "list_datasets",
     "list_models",
     "list_versions",
+    "load_weights",
     "model_report",
     "predict",
     "promote",

@@ -1,15 +1,15 @@
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
-from .. import _instances
+from .. import _instances, weights
 from .._bodies import given, multipart
-from .._transport import Json, api, new_id
+from .._transport import TRANSFER_TIMEOUT, Json, api, new_id
 from .._warnings import warn
 from ..dataset import Dataset
 from ..errors import ConversionError, DeploymentWarning, InvalidInputError, PredictionMismatchError
 from ..model_version import ModelVersion
 from .datasets import dataset_id
-from .models import ModelCalls
+from .models import Model, ModelCalls
 
 if TYPE_CHECKING:
     from ..conversion.converter import Converted
@@ -27,6 +27,7 @@ class DeploymentCalls(ModelCalls):
         dataset: Dataset | str | None = None,
         alias: str | None = None,
         tolerance: float = 1e-5,
+        dynamic_length: bool | None = None,
     ) -> ModelVersion:
         """Registers a fitted scikit-learn, LightGBM, XGBoost, CatBoost or PyTorch model as the next version of `name`.
 
@@ -38,10 +39,15 @@ class DeploymentCalls(ModelCalls):
         classes in index order, and makes a PyTorch module a classifier. `dataset` is the training data, the reference
         for drift detection and explanations; `evaluate` and `promote` need a separate hold-out dataset.
         `alias`, such as "champion", is pointed at the new version.
+
+        A PyTorch module can be fine-tuned on the cluster: it keeps its parameter names, `requires_grad`, dropout and
+        batch normalization. Its sample may also be a tuple or dict of `forward`'s arguments. `dynamic_length` lets
+        the version accept sequences of any length that the module does; it is the default for a tuple, and for a
+        dict with `input_ids`.
         """
         if not 0 <= tolerance < 1:
             raise InvalidInputError(f"tolerance: expected a number from 0 to less than 1, got {tolerance}.")
-        converted = _convert(model, sample, target or "prediction", classes)
+        converted = _convert(model, sample, target or "prediction", classes, dynamic_length)
 
         fields = given(labels=converted.labels or None, sample={"instances": _instances.of(converted.inputs)})
         body = multipart(fields, {"model.onnx": converted.onnx})
@@ -55,6 +61,8 @@ class DeploymentCalls(ModelCalls):
 
         checked = self._transport.send("POST", api("models", name, "import", "check"), body, **options)
         summary = _require_same_predictions(converted, checked["predictions"], tolerance)
+        for caveat in converted.caveats:
+            warn(caveat, DeploymentWarning)
 
         registered = self._transport.send("POST", api("models", name, "import"), body, commandId=new_id(), **options)
         version = ModelVersion(self._transport, registered, summary)
@@ -70,12 +78,31 @@ class DeploymentCalls(ModelCalls):
             )
         return version
 
+    def load_weights(self, model: Model, module: Any, *, strict: bool = True) -> weights.LoadedWeights:
+        """Copies a version's parameters and running statistics into a PyTorch module, by their `state_dict` names.
 
-def _convert(model: Any, sample: Any, target: str, classes: Sequence[Any] | None) -> "Converted":
+        The module keeps its dtype, device and mode. If a shape differs, or with `strict` a name, InvalidInputError is
+        raised and the module is unchanged. If fine-tuning replaced the final layer, a warning names the tensors that
+        were not loaded, and the result's `heads` holds the new layer.
+        """
+        version = self.get_model(model)
+        path = api("models", version.name, "versions", version.version, "onnx")
+        file = self._transport.call("GET", path, lambda response: response.read(), timeout=TRANSFER_TIMEOUT)
+        try:
+            return weights.load(version.id, file, module, strict)
+        except ModuleNotFoundError as error:
+            raise ConversionError(
+                f"load_weights needs the package {error.name}. Install orleansml with the extra [torch]."
+            ) from error
+
+
+def _convert(
+    model: Any, sample: Any, target: str, classes: Sequence[Any] | None, dynamic_length: bool | None
+) -> "Converted":
     try:
         from ..conversion.converter import convert
 
-        return convert(model, sample, target, classes)
+        return convert(model, sample, target, classes, dynamic_length)
     except ModuleNotFoundError as error:
         extra = "torch" if error.name == "onnxscript" else "deploy"
         raise ConversionError(

@@ -31,30 +31,40 @@ class Converted:
     inputs: _instances.Arrays
     expected: _instances.Arrays
     """The original's predictions for `inputs`, by output name."""
+    caveats: list[str]
 
 
-def convert(model: Any, rows: Any, target: str, classes: Sequence[Any] | None) -> Converted:
+def convert(
+    model: Any, rows: Any, target: str, classes: Sequence[Any] | None, dynamic_length: bool | None = None
+) -> Converted:
     library = libraries.library_of(model)
+    if dynamic_length and library != "torch":
+        raise InvalidInputError(f"dynamic_length: expected a PyTorch module, got {type(model).__name__}.")
+
     try:
         with warnings.catch_warnings():
             # Exporters warn about their own internals, and encoders about the values that they are probed with.
             warnings.simplefilter("ignore")
-            return _convert(model, library, rows, target, classes)
+            return _convert(model, library, rows, target, classes, dynamic_length)
     except (OrleansMlError, ImportError):
         raise
     except Exception as error:
         raise ConversionError(f"This {type(model).__name__} cannot be converted to ONNX: {error}") from error
 
 
-def _convert(model: Any, library: str, rows: Any, target: str, classes: Sequence[Any] | None) -> Converted:
+def _convert(
+    model: Any, library: str, rows: Any, target: str, classes: Sequence[Any] | None, dynamic_length: bool | None
+) -> Converted:
     graph = Graph()
-    sample = Sample(rows, _training_columns(model))
-
     if library == "torch":
         from . import torch_models
 
-        outputs, original = torch_models.convert(model, sample, graph, classes)
+        rows, is_dynamic = torch_models.prepare(model, rows, dynamic_length)
+        sample = Sample(rows)
+        reserved = [target, target + PROBABILITIES]
+        outputs, original = torch_models.convert(model, sample, graph, classes, reserved, is_dynamic)
     else:
+        sample = Sample(rows, _training_columns(model))
         outputs, original = _convert_estimator(model, sample, graph)
 
     expected = _declare_values(graph, outputs, original, target, _instances.count_rows(sample.arrays))
@@ -75,6 +85,7 @@ def _convert(model: Any, library: str, rows: Any, target: str, classes: Sequence
         [] if library == "torch" else _accepting_missing(model, sample, list(inputs)),
         inputs,
         expected,
+        list(dict.fromkeys(graph.caveats)),
     )
 
 
@@ -144,7 +155,8 @@ def _declare_values(
         # One number per row is always a double, so that another kind of regressor can replace this one.
         is_scalar = values.size == rows and values.dtype.kind == "f"
         dtype = DOUBLE if is_scalar else int(helper.np_dtype_to_tensor_dtype(values.dtype))
-        graph.output(name or target, tensor, dtype, [] if values.size == rows else values.shape[1:])
+        shape = [] if values.size == rows else outputs.shapes.get(name, list(values.shape[1:]))
+        graph.output(name or target, tensor, dtype, shape)
         expected[name or target] = values
     return expected
 

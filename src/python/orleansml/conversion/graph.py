@@ -29,17 +29,23 @@ class Graph:
         self._nodes: list[onnx.NodeProto] = []
         self._constants: list[TensorProto] = []
         self._functions: list[onnx.FunctionProto] = []
+        self.metadata: dict[str, str] = {}
+        self.retained: set[str] = set()
+        """The constants to keep even if no output depends on them."""
         self._opsets = dict(OPSETS)
         self._numbers = count()
+        self.caveats: list[str] = []
 
-    def input(self, name: str, dtype: int, shape: Sequence[int]) -> str:
+    def input(self, name: str, dtype: int, shape: Sequence[int | str]) -> str:
         self._inputs.append(helper.make_tensor_value_info(name, dtype, [_BATCH, *shape]))
         return name
 
-    def output(self, name: str, tensor: str, dtype: int, shape: Sequence[int]) -> None:
+    def output(self, name: str, tensor: str, dtype: int, shape: Sequence[int | None]) -> None:
         if dtype != STRING:
             tensor = self.cast(tensor, dtype)
-        self._nodes.append(helper.make_node("Identity", [self.reshape(tensor, -1, *shape)], [name]))
+        if None not in shape:
+            tensor = self.reshape(tensor, -1, *(size for size in shape if size is not None))
+        self._nodes.append(helper.make_node("Identity", [tensor], [name]))
         self._outputs.append(helper.make_tensor_value_info(name, dtype, [_BATCH, *shape]))
 
     def constant(self, value: Any, dtype: int) -> str:
@@ -76,7 +82,10 @@ class Graph:
         graph = compose.add_prefix_graph(model.graph, self._name("step") + "/")
         for declared, tensor in zip(graph.input, inputs, strict=True):
             self._nodes.append(helper.make_node("Identity", [tensor], [declared.name]))
+        return self.merge(model, graph)
 
+    def merge(self, model: onnx.ModelProto, graph: onnx.GraphProto) -> list[str]:
+        """Adds a model's graph, whose inputs are tensors of this graph, without renaming. Returns its outputs."""
         self._nodes.extend(graph.node)
         self._constants.extend(graph.initializer)
         self._functions.extend(model.functions)
@@ -104,8 +113,8 @@ class Graph:
                 needed.update(_reads(node))
 
         inputs = [tensor for tensor in self._inputs if tensor.name in needed]
-        constants = [tensor for tensor in self._constants if tensor.name in needed]
-        return helper.make_model(
+        constants = [tensor for tensor in self._constants if tensor.name in needed or tensor.name in self.retained]
+        model = helper.make_model(
             helper.make_graph(nodes[::-1], "model", inputs, self._outputs, constants),
             opset_imports=[helper.make_opsetid(domain, version) for domain, version in self._opsets.items()],
             functions=self._functions,
@@ -113,6 +122,8 @@ class Graph:
             producer_name="orleansml",
             producer_version=VERSION,
         )
+        helper.set_model_props(model, self.metadata)
+        return model
 
     def _name(self, kind: str) -> str:
         return f"_oml/{kind}{next(self._numbers)}"

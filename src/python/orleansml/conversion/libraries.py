@@ -38,9 +38,6 @@ def convert_booster(model: Any, table: Table) -> Outputs[str]:
 def training_columns(model: Any) -> Sequence[str] | None:
     """Returns the names of the columns that the model was trained on; None if it was trained on an array."""
     library = library_of(model)
-    if library == "torch":
-        return None
-
     if library == "lightgbm" and hasattr(model, "feature_name"):
         names = model.feature_name()
     else:

@@ -18,6 +18,8 @@ class Outputs(Generic[T]):
     probabilities: T | None = None
     values: dict[str, T] = field(default_factory=dict)
     """Outputs other than classes. The empty name stands for the main prediction."""
+    shapes: dict[str, list[int | None]] = field(default_factory=dict)
+    """The shape of one row of `values`, with None for a size that varies. By default it is that of the sample."""
 
 
 def classifier(graph: Graph, probabilities: str, classes: Sequence[Any]) -> Outputs[str]:

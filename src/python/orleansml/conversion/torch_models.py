@@ -1,11 +1,9 @@
 """PyTorch modules, through `torch.onnx.export`."""
 
-import contextlib
 import copy
 import inspect
-import io
-import logging
-from collections.abc import Iterator, Mapping, Sequence
+import json
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 import numpy as np
@@ -13,97 +11,172 @@ import onnx
 import pandas as pd
 import torch
 
-from ..errors import ConversionError, InvalidInputError
-from .graph import DOUBLE, OPSETS, Graph
+from ..errors import InvalidInputError
+from ..weights import ESCAPE, PARAMETERS_KEY
+from . import torch_lengths
+from .graph import DOUBLE, Graph
 from .outputs import Outputs, binary_probabilities, classifier, logit_probabilities
 from .sample import Sample
+from .torch_export import Axes, Call, Exported, export, rename
+from .torch_lengths import Shapes
+from .torch_training import enable_dropout
+
+
+def prepare(module: Any, rows: Any, dynamic_length: bool | None) -> tuple[Any, bool]:
+    """Turns a tuple of `forward`'s arguments into a dict, and decides whether sequences may have any length.
+
+    Other samples keep their shape by default, because the cluster needs it to score tables.
+    """
+    if _is_arguments(module, rows):
+        return dict(zip(_positional_names(module, len(rows)), rows, strict=False)), dynamic_length is not False
+    if dynamic_length is None:
+        return rows, isinstance(rows, Mapping) and "input_ids" in rows
+    if dynamic_length and isinstance(rows, pd.DataFrame):
+        raise InvalidInputError("dynamic_length: expected tensors as the sample, got a DataFrame.")
+    return rows, dynamic_length
 
 
 def convert(
-    model: Any, sample: Sample, graph: Graph, classes: Sequence[Any] | None
+    model: Any, sample: Sample, graph: Graph, classes: Sequence[Any] | None, reserved: Collection[str], is_dynamic: bool
 ) -> tuple[Outputs[str], Outputs[Any]]:
-    """Returns the graph's outputs and the module's own. The caller's module keeps its mode and device."""
+    """Returns the graph's outputs and the module's own. The caller's module keeps its mode and device.
+
+    `reserved` holds the names that the caller may give to outputs.
+    """
     module = copy.deepcopy(model).cpu().eval()
     float_type = next((p.dtype for p in module.parameters() if p.is_floating_point()), torch.float32)
-    tensors = _tensors(module, sample, float_type)
+    tensors, keywords = _arguments(module, sample, float_type)
+    call = Call(module, keywords)
 
     with torch.no_grad():
-        expected = _named(module(*tensors.values()))
+        expected = call.named(*tensors.values())
+
+    # The exporter would fix the batch size if the example had a single row.
+    example = [torch.cat([tensor[:1], tensor[-1:]]) for tensor in tensors.values()]
+    exported, axes, shapes = _export(call, example, is_dynamic, graph.caveats)
 
     if isinstance(sample.original, pd.DataFrame):
         inputs = [sample.declare(graph).matrix(_onnx_type(tensors["input"]))]
     else:
-        inputs = [graph.input(name, _onnx_type(tensor), tensor.shape[1:]) for name, tensor in tensors.items()]
-    outputs = dict(zip(expected, graph.embed(_export(module, list(tensors.values())), inputs), strict=True))
+        inputs = _declare_inputs(graph, tensors, axes, exported.model)
+    results = _add(graph, module, exported.model, inputs, {*reserved, *sample.arrays, *expected})
+    outputs = dict(zip(expected, results, strict=True))
 
     if classes is None:
-        return Outputs(values=outputs), Outputs(values={name: value.numpy() for name, value in expected.items()})
+        values = {name: value.numpy() for name, value in expected.items()}
+        return Outputs(values=outputs, shapes=shapes), Outputs(values=values)
+    if None in next(iter(shapes.values()), []):
+        raise InvalidInputError("classes: the number of the module's scores varies with the sequence length.")
     return _as_classifier(graph, next(iter(outputs.values())), next(iter(expected.values())).double(), classes)
 
 
-def _tensors(module: Any, sample: Sample, float_type: Any) -> dict[str, Any]:
-    """Returns the arguments of `forward`, in its order."""
-    if isinstance(sample.original, pd.DataFrame):
-        return {"input": torch.tensor(sample.original.to_numpy(float)).to(float_type)}
+def _is_arguments(module: Any, rows: Any) -> bool:
+    """A tuple can also be a sequence of rows."""
+    if not isinstance(rows, tuple) or not rows or not all(torch.is_tensor(tensor) and tensor.ndim for tensor in rows):
+        return False
+    return len(_positional_names(module, len(rows))) == len(rows) and (len(rows) > 1 or rows[0].ndim > 1)
 
-    names = list(sample.arrays)
+
+def _parameters_of(module: Any) -> list[inspect.Parameter]:
+    if isinstance(module, torch.jit.ScriptModule):
+        names = [argument.name for argument in module.forward.schema.arguments[1:]]
+        return [inspect.Parameter(name, inspect.Parameter.POSITIONAL_ONLY) for name in names]
+    return list(inspect.signature(module.forward).parameters.values())
+
+
+def _positional_names(module: Any, count: int) -> list[str]:
+    names: list[str] = []
+    for parameter in _parameters_of(module):
+        if parameter.kind == parameter.VAR_POSITIONAL:
+            names += [f"{parameter.name}_{i}" for i in range(count)]
+        elif parameter.kind < parameter.VAR_POSITIONAL:
+            names.append(parameter.name)
+    return names[:count]
+
+
+def _arguments(module: Any, sample: Sample, float_type: Any) -> tuple[dict[str, Any], list[str] | None]:
+    """Returns the arguments of `forward` in its order, and their keywords unless they are positional."""
+    if isinstance(sample.original, pd.DataFrame):
+        return {"input": torch.tensor(sample.original.to_numpy(float)).to(float_type)}, None
+
+    names, keywords = list(sample.arrays), None
     if isinstance(sample.original, Mapping):
-        names = list(inspect.signature(module.forward).parameters)[: len(names)]
+        names = _positional_names(module, len(names))
         if set(names) != set(sample.arrays):
-            raise InvalidInputError(
-                f"Expected the sample's keys to be the first parameters of forward, {names}; got {list(sample.arrays)}."
-            )
+            names = keywords = _keywords(module, list(sample.arrays))
 
     tensors = {name: torch.tensor(sample.arrays[name]) for name in names}
-    return {name: tensor.to(float_type) if tensor.is_floating_point() else tensor for name, tensor in tensors.items()}
+    return {name: t.to(float_type) if t.is_floating_point() else t for name, t in tensors.items()}, keywords
 
 
-def _named(result: Any) -> dict[str, Any]:
-    if isinstance(result, Mapping):
-        named = {str(name): value for name, value in result.items()}
-    elif isinstance(result, tuple | list):
-        named = {f"output_{i}": value for i, value in enumerate(result)}
-    else:
-        named = {"": result}
-
-    if not all(isinstance(value, torch.Tensor) for value in named.values()):
-        raise ConversionError("Expected forward to return a tensor, or a flat tuple or dict of tensors.")
-    return named
-
-
-def _export(module: Any, tensors: list[Any]) -> onnx.ModelProto:
-    # The exporter would fix the batch size if the example had a single row.
-    example = tuple(torch.cat([tensor[:1], tensor[-1:]]) for tensor in tensors)
-    names = [f"input_{i}" for i in range(len(example))]
-
-    if isinstance(module, torch.jit.ScriptModule):
-        buffer = io.BytesIO()
-        axes = {name: {0: "batch"} for name in names}
-        options = {"input_names": names, "dynamic_axes": axes, "opset_version": OPSETS[""]}
-        torch.onnx.export(module, example, buffer, dynamo=False, **options)
-        return onnx.load_from_string(buffer.getvalue())
-
-    batch = torch.export.Dim("batch")
-    shapes = tuple({0: batch} for _ in example)
-    with _quiet():
-        program = torch.onnx.export(
-            module, example, dynamo=True, dynamic_shapes=shapes, opset_version=OPSETS[""], verbose=False
-        )
-    exported: onnx.ModelProto = program.model_proto
-    return exported
-
-
-@contextlib.contextmanager
-def _quiet() -> Iterator[None]:
-    """The exporter reports its optimizations, and optional packages that it did not find."""
-    logger = logging.getLogger("torch.onnx")
-    level = logger.level
-    logger.setLevel(logging.ERROR)
+def _keywords(module: Any, keys: list[str]) -> list[str]:
     try:
-        with contextlib.redirect_stdout(io.StringIO()):
-            yield
-    finally:
-        logger.setLevel(level)
+        inspect.Signature(_parameters_of(module)).bind(**dict.fromkeys(keys))
+    except TypeError as error:
+        names = [parameter.name for parameter in _parameters_of(module)]
+        raise InvalidInputError(
+            f"Expected the sample's keys to be parameters of forward, {names}; got {keys}: {error}."
+        ) from None
+    return keys
+
+
+def _export(call: Call, example: list[Any], is_dynamic: bool, caveats: list[str]) -> tuple[Exported, Axes, Shapes]:
+    """Keeps dropout and dynamic lengths if the exporter can, and reports what it could not keep."""
+    sequences = torch_lengths.find_sequences(call, example) if is_dynamic else []
+    caveats += enable_dropout(call.module, lambda: call(*example))
+    modes = {child: child.training for child in call.module.modules()}
+
+    def attempt(axes: Axes) -> Exported:
+        for child, is_training in modes.items():
+            child.training = is_training
+        try:
+            return export(call, example, axes)
+        finally:
+            call.eval()
+
+    if axes := [axis for group in sequences for axis in group]:
+        try:
+            exported = attempt(axes)
+            if (shapes := torch_lengths.measure(call, example, sequences, exported)) is not None:
+                return exported, axes, shapes
+            reason = "the exported graph differs from the module at other lengths"
+        except RuntimeError:
+            reason = "the exporter cannot trace the module for other lengths"
+        caveats.append(f"The version accepts only the sample's sequence length, because {reason}.")
+
+    try:
+        return attempt([]), [], {}
+    except torch.onnx.OnnxExporterError:
+        if not any(modes.values()):
+            raise
+    caveats.append("Fine-tuning on the cluster omits dropout, because the module cannot be exported in training mode.")
+    return export(call, example, []), [], {}
+
+
+def _declare_inputs(graph: Graph, tensors: dict[str, Any], axes: Axes, exported: onnx.ModelProto) -> list[str]:
+    """Axes share a name only if the exporter found that they are always equal."""
+    lengths: dict[str, str] = {}
+    inputs = []
+    for position, (name, tensor) in enumerate(tensors.items()):
+        shape = list(tensor.shape)
+        for axis, size in enumerate(exported.graph.input[position].type.tensor_type.shape.dim):
+            if (position, axis) in axes:
+                unused = f"sequence_{len(lengths) + 1}" if lengths else "sequence"
+                shape[axis] = lengths.setdefault(size.dim_param, unused)
+        inputs.append(graph.input(name, _onnx_type(tensor), shape[1:]))
+    return inputs
+
+
+def _add(graph: Graph, module: Any, exported: onnx.ModelProto, inputs: list[str], reserved: set[str]) -> list[str]:
+    """Adds the exported graph with its own tensor names, lists its parameters, and returns its outputs."""
+    escaped = {name: ESCAPE + name for name in reserved if name}
+    rename(exported.graph, escaped | {v.name: name for v, name in zip(exported.graph.input, inputs, strict=True)})
+
+    parameters = {escaped.get(name, name): tensor.requires_grad for name, tensor in module.named_parameters()}
+    if parameters:
+        graph.metadata[PARAMETERS_KEY] = json.dumps(parameters)
+    graph.retained.update(escaped.get(name, name) for name in module.state_dict())
+    return graph.merge(exported, exported.graph)
 
 
 def _as_classifier(graph: Graph, tensor: str, scores: Any, classes: Sequence[Any]) -> tuple[Outputs[str], Outputs[Any]]:
