@@ -10,7 +10,7 @@ import pytest
 import xgboost
 from converter_cases import CASES
 from sklearn.compose import TransformedTargetRegressor, make_column_transformer
-from sklearn.decomposition import PCA
+from sklearn.decomposition import PCA, KernelPCA, TruncatedSVD
 from sklearn.ensemble import HistGradientBoostingClassifier, RandomForestClassifier, VotingClassifier
 from sklearn.feature_extraction.text import TfidfVectorizer
 from sklearn.feature_selection import SelectKBest
@@ -19,7 +19,15 @@ from sklearn.linear_model import LogisticRegression, Ridge
 from sklearn.metrics import roc_auc_score
 from sklearn.model_selection import GridSearchCV, TunedThresholdClassifierCV
 from sklearn.pipeline import make_pipeline
-from sklearn.preprocessing import FunctionTransformer, OneHotEncoder, OrdinalEncoder, StandardScaler, TargetEncoder
+from sklearn.preprocessing import (
+    FunctionTransformer,
+    MaxAbsScaler,
+    Normalizer,
+    OneHotEncoder,
+    OrdinalEncoder,
+    StandardScaler,
+    TargetEncoder,
+)
 from sklearn.svm import LinearSVC
 
 import orleansml
@@ -236,6 +244,51 @@ def test_what_the_original_rejects_is_rejected(client, name):
 
     with pytest.raises(orleansml.InvalidInputError, match="Row 2 .*'plan' has a value that the encoder"):
         version.predict(FRAME[1:3].assign(plan=[3, 4]))
+
+
+@pytest.mark.parametrize("step", [Normalizer(), Normalizer("l1"), Normalizer("max"), MaxAbsScaler(clip=True)], ids=repr)
+def test_a_scaling_step_matches_on_rows_unlike_the_sample(client, name, step):
+    rows = np.random.default_rng(0).random((60, 2)) + 0.1
+    model = make_pipeline(step, LogisticRegression()).fit(rows, rows[:, 0] > 0.6 * rows[:, 1])
+    unusual = np.array([[0, 0], [1e-20, 0], [-3, 1], [50, 2]])
+
+    predicted = client.deploy(model, name, rows).predict(unusual)
+
+    np.testing.assert_allclose(numbers_of(predicted), model.predict_proba(unusual), atol=1e-5)
+
+
+@pytest.mark.filterwarnings("error::orleansml.DeploymentWarning")
+@pytest.mark.parametrize("options", [{}, {"token_pattern": r"\w+"}, {"token_pattern": r"\w[\w']*", "lowercase": False}])
+def test_words_outside_the_sample_are_found_as_in_python(client, name, options):
+    texts = ["good day", "fine parcel", "İzmir KEDİ", "ΚΑΚΟΣ καιρός", "κακοσ ΣΑΣ", "café's Größe"]
+    steps = TfidfVectorizer(**options), TruncatedSVD(5, random_state=0), Normalizer(), Ridge(0.01)
+    model = make_pipeline(*steps).fit(texts, np.arange(6.0) ** 2)
+    words = [change(word) for text in texts for word in text.split() for change in (str, str.upper, str.lower)]
+
+    predicted = client.deploy(model, name, texts[:2]).predict([*words, "unknown"])
+
+    np.testing.assert_allclose(predicted["prediction"], model.predict([*words, "unknown"]), atol=1e-5)
+
+
+@pytest.mark.parametrize(
+    ("step", "message"),
+    [
+        (with_text(TfidfVectorizer(token_pattern=r"\b[a-z]+\b")), "token_pattern.*outside ASCII"),
+        (make_column_transformer((KernelPCA(1, kernel="cosine"), ["plan", "monthly fee"])), "KernelPCA .*row of zeros"),
+    ],
+)
+def test_a_known_difference_outside_the_sample_causes_a_warning(client, name, step, message):
+    rows = FRAME[:50].assign(note=["good day", "not good"] * 25)
+    with pytest.warns(orleansml.DeploymentWarning, match=message):
+        client.deploy(make_pipeline(step, Ridge()).fit(rows, SCORE[:50]), name, rows)
+
+
+def test_nan_from_a_step_does_not_become_a_class(client, name):
+    rows = FRAME[["monthly fee"]]
+    version = client.deploy(make_pipeline(FunctionTransformer(np.log), LinearSVC()).fit(rows, CHURNED), name, rows)
+
+    with pytest.raises(orleansml.InvalidInputError, match="Row 1 .*NaN or infinity"):
+        version.predict(pd.DataFrame({"monthly fee": [2, -1, 3]}))
 
 
 @pytest.mark.parametrize(

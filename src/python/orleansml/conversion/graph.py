@@ -35,6 +35,9 @@ class Graph:
         self._opsets = dict(OPSETS)
         self._numbers = count()
         self.caveats: list[str] = []
+        """What the user is warned of, such as a known difference on rows that the sample may lack."""
+        self.may_be_undefined = False
+        """Whether a step so far can turn valid numbers into NaN or infinity, as a logarithm does."""
 
     def input(self, name: str, dtype: int, shape: Sequence[int | str]) -> str:
         self._inputs.append(helper.make_tensor_value_info(name, dtype, [_BATCH, *shape]))
@@ -70,6 +73,12 @@ class Graph:
 
     def concat(self, tensors: Sequence[str]) -> str:
         return tensors[0] if len(tensors) == 1 else self.op("Concat", *tensors, axis=1)
+
+    def require_finite(self, matrix: str, dtype: int, reason: str) -> str:
+        """Returns the same matrix. A row with NaN or infinity fails the request, by an index beyond a table."""
+        is_bad = self.cast(self.op("IsNaN", self.op("Sub", matrix, matrix)), INT64)
+        position = self.op("ReduceMax", is_bad, self.constant([1], INT64))
+        return self.op("Add", matrix, self.op("Gather", self.constant([0], dtype), position, name=reason))
 
     def largest_positions(self, tensor: str, k: str) -> str:
         """Returns the positions of each row's k largest values, in descending order of the values."""

@@ -1,5 +1,6 @@
 """The scikit-learn estimators that skl2onnx converts, one at a time."""
 
+from collections.abc import Callable
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -14,6 +15,11 @@ from .graph import DOUBLE, FLOAT, OPSETS
 from .table import Table
 
 _FATAL = 4
+
+# Far above the rounding errors of 32-bit arithmetic.
+_PROBE_TOLERANCE = 1e-3
+
+_Run = Callable[[Any], list[Any]]
 
 
 class Tensor(NamedTuple):
@@ -34,7 +40,9 @@ def convert(estimator: Any, table: Table) -> list[Tensor]:
         matrix = table.matrix(dtype)
         try:
             model = _export(estimator, dtype, table.width)
-            results = _test_run(model, dtype, table.width)
+            run = _load(model, dtype)
+            # The declared types and shapes are not reliable.
+            results = run(np.ones((2, table.width)))
         except (MissingConverter, MissingShapeCalculator) as error:
             raise ConversionError(
                 f"{name}, or an estimator inside it, has no ONNX converter. Replace it, apply it before the model, "
@@ -44,9 +52,26 @@ def convert(estimator: Any, table: Table) -> list[Tensor]:
             failure = error
             continue
 
+        if difference := _probe(estimator, run, table.width):
+            table.graph.caveats.append(
+                f"The converted {name} differs from the original outside the sample: {difference}. "
+                "Replace this step, or compare the predictions on more of your data before you rely on them."
+            )
+
+        # The original raises an error, whereas ONNX's operators turn NaN into some class or branch.
+        if table.graph.may_be_undefined and not _accepts_nan(estimator):
+            reason = f"an earlier step produced NaN or infinity, which {name} does not accept"
+            matrix = table.graph.require_finite(matrix, dtype, reason)
+
         tensors = table.graph.embed(model, [matrix])
         return [_describe(tensor, result) for tensor, result in zip(tensors, results, strict=True)]
     raise ConversionError(f"skl2onnx cannot convert this {name}: {failure}") from failure
+
+
+def _accepts_nan(estimator: Any) -> bool:
+    if hasattr(estimator, "__sklearn_tags__"):
+        return bool(estimator.__sklearn_tags__().input_tags.allow_nan)
+    return bool(estimator._get_tags()["allow_nan"]) if hasattr(estimator, "_get_tags") else False
 
 
 def _export(estimator: Any, dtype: int, width: int) -> onnx.ModelProto:
@@ -62,8 +87,7 @@ def _export(estimator: Any, dtype: int, width: int) -> onnx.ModelProto:
     return model
 
 
-def _test_run(model: onnx.ModelProto, dtype: int, width: int) -> list[Any]:
-    """Returns the outputs for two rows, because the declared types and shapes are not reliable."""
+def _load(model: onnx.ModelProto, dtype: int) -> _Run:
     for output in model.graph.output:
         output.ClearField("type")
 
@@ -71,7 +95,35 @@ def _test_run(model: onnx.ModelProto, dtype: int, width: int) -> list[Any]:
     options.log_severity_level = _FATAL
     options.intra_op_num_threads = 1
     session = onnxruntime.InferenceSession(model.SerializeToString(), options, ["CPUExecutionProvider"])
-    return list(session.run(None, {"X": np.ones((2, width), np.float64 if dtype == DOUBLE else np.float32)}))
+    return lambda rows: list(session.run(None, {"X": rows.astype(np.float64 if dtype == DOUBLE else np.float32)}))
+
+
+def _probe(estimator: Any, run: _Run, width: int) -> str | None:
+    """Describes the first unusual row for which the conversion gives other numbers than the estimator."""
+    if hasattr(estimator, "predict_proba"):
+        method, output = estimator.predict_proba, 1
+    elif hasattr(estimator, "predict") and not hasattr(estimator, "transform"):
+        method, output = estimator.predict, 0
+    elif hasattr(estimator, "transform"):
+        method, output = estimator.transform, -1
+    else:
+        return None
+
+    spread = np.random.default_rng(0).normal(size=(3, width))
+    probes = {"zeros": np.zeros(width), "small": abs(spread[0]), "signed": spread[1], "large": 100 * abs(spread[2])}
+    for kind, row in probes.items():
+        try:
+            original = method(row[None])
+            expected = np.ravel(original.toarray() if hasattr(original, "toarray") else original).astype(float)
+            converted = np.ravel(run(row[None])[output]).astype(float)
+        except Exception:  # noqa: BLE001, S112 (a row that either rejects, or a text label, gives no wrong number)
+            continue
+
+        allowed = _PROBE_TOLERANCE * max(1, np.abs(expected[np.isfinite(expected)]).max(initial=0))
+        if expected.shape == converted.shape and not np.allclose(converted, expected, 0, allowed, equal_nan=True):
+            values = kind if kind == "zeros" else f"{kind} numbers"
+            return f"for a row of {values}, the step gives {converted[:4].round(4)} instead of {expected[:4].round(4)}"
+    return None
 
 
 def _describe(tensor: str, result: Any) -> Tensor:

@@ -126,6 +126,16 @@ def category_codes(graph: Graph, block: Block, categories: Sequence[Any]) -> Blo
     return Block(graph.op("Gather", codes, positions), FLOAT)
 
 
+def normalize_rows(graph: Graph, matrix: str, dtype: int, norm: str, least: float = 0) -> str:
+    """Divides each row by its norm: l1, l2 or max. A row whose norm does not exceed `least` stays as it is."""
+    terms = graph.op("Mul", matrix, matrix) if norm == "l2" else graph.op("Abs", matrix)
+    norms = graph.op("ReduceMax" if norm == "max" else "ReduceSum", terms, graph.constant([1], INT64))
+    norms = graph.op("Sqrt", norms) if norm == "l2" else norms
+
+    is_scaled = graph.op("Greater", norms, graph.constant(least, dtype))
+    return graph.op("Div", matrix, graph.op("Where", is_scaled, norms, graph.constant(1, dtype)))
+
+
 def as_missing(graph: Graph, matrix: str, value: float, dtype: int) -> str:
     is_value = graph.op("Equal", matrix, graph.constant(value, dtype))
     return graph.op("Where", is_value, graph.constant(np.nan, dtype), matrix)

@@ -12,7 +12,7 @@ from sklearn.pipeline import Pipeline
 from ..errors import ConversionError
 from . import encoders, skl2onnx_steps, text
 from .graph import DOUBLE, FLOAT, STRING, Graph
-from .table import Block, Table, is_missing, require_supported
+from .table import Block, Table, is_missing, normalize_rows, require_supported
 
 
 def transform(step: Any, table: Table) -> Table:
@@ -32,6 +32,7 @@ def transform(step: Any, table: Table) -> Table:
 
     graph = table.graph
     result = skl2onnx_steps.convert(step, table)[-1]
+    graph.may_be_undefined |= type(step).__name__ == "PowerTransformer"
     dtype = FLOAT if result.dtype == FLOAT else DOUBLE
     return table.with_matrix(graph.reshape(graph.cast(result.name, dtype), -1, result.width), dtype, result.width)
 
@@ -65,6 +66,7 @@ def apply_function(graph: Graph, function: Any, tensor: str, dtype: int) -> str:
 def _function(step: Any, table: Table) -> Table:
     if step.func is None:
         return table
+    table.graph.may_be_undefined = True
     tensor = apply_function(table.graph, step.func, table.matrix(table.dtype), table.dtype)
     return table.with_matrix(tensor, table.dtype, is_sparse=table.is_sparse)
 
@@ -107,6 +109,19 @@ def _arithmetic(table: Table, **operands: Any) -> Table:
 def _min_max_scaler(step: Any, table: Table) -> Table:
     low, high = step.feature_range if step.clip else (None, None)
     return _arithmetic(table, Mul=step.scale_, Add=step.min_, Max=low, Min=high)
+
+
+def _max_abs_scaler(step: Any, table: Table) -> Table:
+    low, high = (-1, 1) if getattr(step, "clip", False) else (None, None)
+    return _arithmetic(table, Div=step.scale_, Max=low, Min=high)
+
+
+def _normalizer(step: Any, table: Table) -> Table:
+    graph, dtype = table.graph, table.dtype
+    # For dense data, scikit-learn leaves a row as it is if its norm is within rounding error of zero.
+    least = 0 if table.is_sparse else 10 * np.finfo(np.float32 if dtype == FLOAT else np.float64).eps
+    rows = normalize_rows(graph, table.matrix(dtype), dtype, step.norm, float(least))
+    return table.with_matrix(rows, dtype, is_sparse=table.is_sparse)
 
 
 def _simple_imputer(step: Any, table: Table) -> Table:
@@ -153,6 +168,8 @@ _CONVERTERS: dict[str, Callable[[Any, Table], Table]] = {
     ),
     "RobustScaler": lambda step, table: _arithmetic(table, Sub=step.center_, Div=step.scale_),
     "MinMaxScaler": _min_max_scaler,
+    "MaxAbsScaler": _max_abs_scaler,
+    "Normalizer": _normalizer,
     "OneHotEncoder": encoders.convert,
     "OrdinalEncoder": encoders.convert,
     "TargetEncoder": encoders.convert,
