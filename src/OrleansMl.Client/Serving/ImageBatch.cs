@@ -45,4 +45,18 @@ public readonly struct ImageBatch
         }
         return new ImageBatch(pixels, images.Count);
     }
+
+    /// <summary>Returns the pixels with the shape [image, channel, height, width].</summary>
+    internal ReadOnlyMemory<byte> ToChannelsFirst(int channels)
+    {
+        var source = Pixels.Span;
+        var planes = new byte[source.Length];
+        var size = source.Length / Count;
+        for (var i = 0; i < source.Length; i++)
+        {
+            var (pixel, channel) = Math.DivRem(i % size, channels);
+            planes[i - (i % size) + (channel * (size / channels)) + pixel] = source[i];
+        }
+        return planes;
+    }
 }

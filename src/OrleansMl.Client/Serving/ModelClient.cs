@@ -381,7 +381,13 @@ public sealed class ModelClient : IModelClient
             throw new InvalidInputException(
                 $"model '{Name}' takes images of shape [{string.Join(',', perImage)}], but each image in the request has {pixels} pixel values."
             );
-        return TensorData.UInt8(input.Name, images.Pixels, [images.Count, .. perImage]);
+
+        // Only an imported model has named dimensions, and only such a model can take channels first.
+        var data =
+            input.Dimensions is not null && perImage is [3 or 4, _, not (1 or 3 or 4)]
+                ? images.ToChannelsFirst((int)perImage[0])
+                : images.Pixels;
+        return TensorData.UInt8(input.Name, data, [images.Count, .. perImage]);
     }
 
     private static bool SameInputs(ModelSignature a, ModelSignature b) =>

@@ -20,6 +20,12 @@ public sealed record TableRequest
     /// <summary>The columns of the model's training data, whose units are compared with the file's; empty if they are unknown.</summary>
     public IReadOnlyList<DatasetColumn> TrainingColumns { get; init; } = [];
 
+    /// <summary>Whether every record is a row, even if all its values are missing. Lines that are still skipped are listed in the reading notes.</summary>
+    public bool KeepsAllRows { get; init; }
+
+    /// <summary>Whether strings keep their spelling. Otherwise they are normalized as in the import of a text file (<see cref="Normalization.PlainText"/>).</summary>
+    public bool IsVerbatim { get; init; }
+
     /// <summary>Names that the file's columns may have, as a model's signature knows them: they tell the line of names from a row.</summary>
     public IReadOnlyList<string> ExpectedNames { get; init; } = [];
 }

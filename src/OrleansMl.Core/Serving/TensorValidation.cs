@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Core.Serving;
 
@@ -41,7 +42,10 @@ public static class TensorValidation
                 throw Error(model, $"input '{tensor.Name}' was given twice.");
             var widened = TensorWidening.Widen(tensor, signature.Inputs[index].Datatype);
             CheckTensor(model, signature.Inputs[index], widened);
-            ordered[index] = widened;
+            ordered[index] = signature.Inputs[index]
+                is { Datatype: TensorDatatypes.Bytes, Values.Count: > 0, Optional: false }
+                ? ModelInputs.Of(signature)[index].Respell(widened)
+                : widened;
         }
         var isWhole = true;
         for (var i = 0; i < ordered.Length; i++)

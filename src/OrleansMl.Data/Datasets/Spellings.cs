@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Data.Datasets.Tables;
+using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Data.Datasets;
 

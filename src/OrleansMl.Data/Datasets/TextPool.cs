@@ -1,9 +1,10 @@
-using OrleansMl.Data.Datasets.Tables;
+using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>Gives repeated short texts of a source the same string, up to a bounded number of them. Not thread-safe.</summary>
-internal sealed class TextPool
+/// <param name="isVerbatim">Whether strings keep their spelling instead of being normalized.</param>
+internal sealed class TextPool(bool isVerbatim = false)
 {
     private const int LongestKept = 64;
     private const int MostKept = 65_536;
@@ -15,12 +16,15 @@ internal sealed class TextPool
     public string Get(ReadOnlySpan<char> text)
     {
         if (text.Length > LongestKept)
-            return PlainText.Of(text);
+            return Convert(text);
         if (_texts.TryGetValue(text, out var known))
             return known;
-        var made = PlainText.Of(text);
+        var made = Convert(text);
         if (_texts.Dictionary.Count < MostKept)
             _texts[text] = made;
         return made;
     }
+
+    private string Convert(ReadOnlySpan<char> text) =>
+        isVerbatim ? text.ToString() : PlainText.Of(text);
 }

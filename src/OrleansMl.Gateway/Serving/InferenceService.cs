@@ -94,6 +94,7 @@ internal sealed class InferenceService(
                 );
             if (parsed.Missing.Count > 0)
                 TensorElements.CheckMissing(signature, parsed.Missing);
+            await signatures.CheckDatesAsync(version, parsed.Request, aborted);
             labels = await LabelsAsync(version, parsed.Outputs, aborted);
             await limits.ChargeAsync(context, route, parsed.Request, body.Length);
             isRunning = true;
@@ -140,6 +141,7 @@ internal sealed class InferenceService(
     )
     {
         var route = await RouteAsync(model, reference, context);
+        await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
         var labels = await LabelsAsync(route.Version, outputs, cancellationToken);
         await limits.ChargeAsync(context, route, request, bytes: -1);
         var response = await PredictAsync(route, request, context, cancellationToken);

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
@@ -27,6 +28,7 @@ internal static class TopClasses
     )
     {
         RequireScores(tensor.Name, tensor.Datatype, tensor.Shape.Count);
+        ClassScores.Require(tensor);
         var columns = (int)tensor.Shape[^1];
         var best = Math.Min(classes, columns);
         var texts = new List<byte[]>();

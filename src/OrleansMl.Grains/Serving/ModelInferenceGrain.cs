@@ -28,7 +28,10 @@ internal sealed class ModelInferenceGrain(ModelPredictor models, ModelSignatures
             throw new InvalidInputException(
                 $"The request's routing key has {key.Length} characters, but the limit is {MaxKeyLength}."
             );
-        return await models.PredictAsync(Call(reference, key), request, cancellationToken);
+
+        var route = await models.RouteAsync(Call(reference, key), cancellationToken);
+        await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
+        return await models.PredictAsync(route, request, cancellationToken);
     }
 
     public async Task<ModelDescription> DescribeAsync(

@@ -22,13 +22,17 @@ internal sealed class PredictorGrain(
     ModelPredictor models
 ) : Grain, IPredictorGrain
 {
-    public Task<InferenceResponse> PredictAsync(
+    public async Task<InferenceResponse> PredictAsync(
         InferenceRequest request,
         CancellationToken cancellationToken
-    ) =>
-        request.Parameters?.SequenceId is null
-            ? predictor.PredictAsync(Version(), request, cancellationToken).AsTask()
-            : StepAsync(Version(), request, cancellationToken);
+    )
+    {
+        var version = Version();
+        await signatures.CheckDatesAsync(version, request, cancellationToken);
+        return request.Parameters?.SequenceId is null
+            ? await predictor.PredictAsync(version, request, cancellationToken)
+            : await StepAsync(version, request, cancellationToken);
+    }
 
     public async Task<ModelSignature> GetSignatureAsync(CancellationToken cancellationToken)
     {

@@ -165,6 +165,8 @@ public sealed class InferenceEventHandler(
         var request = isV2
             ? json.ReadInference(body, signature)
             : new InferenceRequest { Inputs = json.ReadInstances(body, signature, MaxInstances) };
+        if (isV2)
+            await signatures.CheckDatesAsync(route.Version, request, cancellationToken);
         var response = await models.PredictAsync(route, request, cancellationToken);
         var written = new ArrayBufferWriter<byte>();
         if (isV2)

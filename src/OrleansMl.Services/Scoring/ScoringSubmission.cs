@@ -107,6 +107,7 @@ public sealed class ScoringSubmission(
         var version = await planner.ResolveAsync(model, reference, known, cancellationToken);
         var signature = await signatures.GetAsync(version, cancellationToken);
         var inputs = TensorValidation.Check(version, signature, request);
+        await signatures.CheckDatesAsync(version, request, cancellationToken);
         using var content = new MemoryStream(TensorFile.Write(inputs));
         var stored = await artifacts.PutAsync(content, cancellationToken);
         return await grain.SubmitAsync(

@@ -88,9 +88,10 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
             var started = _time.GetTimestamp();
             RefreshPolicyIfStale(model, started);
 
+            var requested = request.Outputs ?? [];
             var result = await model.Batcher.RunAsync(
                 inputs,
-                request.Outputs ?? [],
+                ClassScores.AddTo(requested, model.Signature),
                 request.Parameters ?? InferenceParameters.None,
                 cancellationToken
             );
@@ -101,7 +102,7 @@ internal sealed partial class PredictorSessions : ILocalPredictor, IDisposable
                 Model = version.Name,
                 Version = version.Version,
                 Id = request.Id,
-                Outputs = result.Outputs,
+                Outputs = result.Check(version, model.Signature, requested),
                 Memory = result.Memory,
             };
         }

@@ -56,7 +56,12 @@ internal sealed partial class CallWatcher(
         if (route.Snapshot.Serving.Policy.Watch is not { } watch || route.Call.IsUnmonitored)
             return;
         Copy(route, watch, request, response);
-        if (watch.Quality is { } quality)
+        Identified(route, response);
+    }
+
+    public void Identified(in InferenceRoute route, InferenceResponse response)
+    {
+        if (route.Snapshot.Serving.Policy.Watch?.Quality is { } quality)
             predictions.Take(route, quality, response);
     }
 

@@ -12,6 +12,9 @@ namespace OrleansMl.Core.Serving.Rows;
 /// </summary>
 public sealed class DatasetInputs
 {
+    private const string ImageAdvice =
+        " An image input must be UINT8 or FP32, with the shape [N, height, width, channels] or [N, channels, height, width]. If both orders fit, export the model with a dimension named 'channels'.";
+
     private readonly InputColumn[] _columns;
     private readonly ModelSignature _signature;
 
@@ -64,7 +67,7 @@ public sealed class DatasetInputs
             columns[i] = new InputColumn(inputs[i], read(input, column));
             if (!columns[i].Fits())
                 throw new InvalidInputException(
-                    $"The model's input '{input.Name}' expects {(input.Kind is ColumnKind.Date ? "dates with " : "")}the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}], but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape."
+                    $"The model's input '{input.Name}' expects {(input.Kind is ColumnKind.Date ? "dates with " : "")}the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}], but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape.{(column.Kind is ColumnKind.Image ? ImageAdvice : "")}"
                 );
         }
         return new DatasetInputs(matched, columns) { Note = note };

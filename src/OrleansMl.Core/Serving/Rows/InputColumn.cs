@@ -23,6 +23,11 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         ? Encoding.UTF8.GetBytes(value)
         : null;
 
+    private readonly (long[] Shape, bool IsChannelsFirst)? _image =
+        column is { Kind: ColumnKind.Image, Shape.Count: >= 2 }
+            ? ImageLayouts.Find(input.Signature, column.Shape)
+            : null;
+
     public DatasetColumn Column => column;
 
     /// <summary>Whether the column's values can be the input's at all.</summary>
@@ -31,6 +36,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         var shape = input.Signature.Shape;
         if (shape.Count == 0 || shape[0] >= 0)
             return false;
+        if (column is { Kind: ColumnKind.Image, Shape.Count: >= 2 })
+            return _image is not null && input.Signature.Datatype is "UINT8" or "FP32";
+
         var inner = shape.Skip(1).ToList();
         var elements = column.Shape.Aggregate(1L, (product, d) => product * d);
         var isShaped =
@@ -84,6 +92,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
 
     private IEnumerable<long> Inner()
     {
+        if (_image is { } image)
+            return image.Shape;
+
         var inner = input.Signature.Shape.Skip(1);
         if (inner.All(d => d >= 0))
             return inner;
@@ -171,7 +182,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                     out written
                 );
             case ColumnKind.Date:
-                return input.TryWrite(values.Integers![row], target, out written);
+                return input.TryWriteInteger(values.Integers![row], target, out written);
             default:
                 return input.TryWrite(text, target, out written);
         }
@@ -206,6 +217,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         var taken = new T[rows.Length * width];
         for (var i = 0; i < rows.Length; i++)
             values.Slice(rows[i] * width, width).CopyTo(taken.AsSpan(i * width));
+        if (_image is { IsChannelsFirst: true } && column.Shape is [_, _, > 1 and var channels])
+            taken = ImageLayouts.ToChannelsFirst(taken, width / channels, channels);
+
         return input.Signature.Datatype switch
         {
             "FP32" when typeof(T) != typeof(float) => Bytes(

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Globalization;
@@ -5,7 +6,9 @@ using System.Numerics;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Core.Serving.Rows;
 
@@ -37,6 +40,9 @@ public sealed class ModelInput
 
     /// <summary>Whether it knows which values training saw.</summary>
     public bool KnowsValues => _known is not null;
+
+    /// <summary>Whether its elements are dates, as microseconds since 1970.</summary>
+    public bool IsDate => Signature.Kind is ColumnKind.Date && Size > 0;
 
     /// <summary>What it takes, in words.</summary>
     public string Expected =>
@@ -124,6 +130,14 @@ public sealed class ModelInput
     /// <summary>Writes a whole number. False: it is none of the input's.</summary>
     public bool TryWrite(long value, Span<byte> target, out int written)
     {
+        written = 0;
+        return (!IsDate || DateNumbers.AreMicroseconds(value))
+            && TryWriteInteger(value, target, out written);
+    }
+
+    /// <summary>Writes an integer whose unit is known, such as a parsed date. False: it is none of the input's.</summary>
+    internal bool TryWriteInteger(long value, Span<byte> target, out int written)
+    {
         written = Math.Max(Size, 0);
         switch (Signature.Datatype)
         {
@@ -165,8 +179,9 @@ public sealed class ModelInput
     /// <param name="written">Bytes written.</param>
     public bool TryWrite(bool value, ReadOnlySpan<byte> word, Span<byte> target, out int written)
     {
+        written = 0;
         if (Size != 0)
-            return TryWrite(value ? 1L : 0L, target, out written);
+            return !IsDate && TryWrite(value ? 1L : 0L, target, out written);
         if (_known?.Truth(value) is { } known && !_known.Contains(word))
             word = known;
         return TryWriteText(word, target, out written);
@@ -209,7 +224,7 @@ public sealed class ModelInput
             && text.Length <= ElementBytes
             && DatasetDates.TryParse(Encoding.UTF8.GetString(text), out var moment)
         )
-            return TryWrite(moment, target, out written);
+            return TryWriteInteger(moment, target, out written);
         if (
             long.TryParse(
                 text,
@@ -252,7 +267,33 @@ public sealed class ModelInput
             && TryWrite(truth ? 1L : 0L, target, out written);
     }
 
-    // Spaces around a category, 204.0 for 204 and TRUE for a boolean's true are other spellings of a known value.
+    /// <summary>Returns a valid BYTES tensor with each category spelled as in training; the same object if nothing changes.</summary>
+    internal InferenceTensor Respell(InferenceTensor tensor)
+    {
+        ArrayBufferWriter<byte>? respelled = null;
+        var data = tensor.Data.Span;
+        for (var at = 0; at < data.Length; )
+        {
+            var length = (int)BinaryPrimitives.ReadUInt32LittleEndian(data[at..]);
+            var text = data.Slice(at + sizeof(uint), length);
+            var known = Known(text);
+            if (respelled is null && !known.SequenceEqual(text))
+            {
+                respelled = new ArrayBufferWriter<byte>(data.Length);
+                respelled.Write(data[..at]);
+            }
+
+            if (respelled is not null)
+            {
+                TryWriteText(known, respelled.GetSpan(sizeof(uint) + known.Length), out var written);
+                respelled.Advance(written);
+            }
+            at += sizeof(uint) + length;
+        }
+        return respelled is null ? tensor : tensor with { Data = respelled.WrittenMemory };
+    }
+
+    // Spaces around a category, accents that are stored apart, 204.0 for 204 and TRUE for a boolean's true are other spellings of a known value.
     private ReadOnlySpan<byte> Known(ReadOnlySpan<byte> text)
     {
         if (_known!.Contains(text))
@@ -274,7 +315,11 @@ public sealed class ModelInput
             && _known.Truth(truth) is { } spelling
         )
             return spelling;
-        return text;
+        if (Ascii.IsValid(trimmed))
+            return text;
+
+        var plain = Encoding.UTF8.GetBytes(PlainText.Of(Encoding.UTF8.GetString(trimmed)));
+        return _known.Contains(plain) ? plain : text;
     }
 
     private static bool TryWriteText(ReadOnlySpan<byte> text, Span<byte> target, out int written)

@@ -21,13 +21,14 @@ internal sealed class JsonText(JsonRecords records, JsonTable table) : RecordTex
         foreach (var value in next.RootElement.EnumerateObject())
             if (table.PlaceOf(value.Name) is { } place)
                 _values[place] = value.Value;
+        var start = record.Length;
         for (var i = 0; i < _values.Length; i++)
         {
             if (i > 0)
                 record.Append(',');
             Append(record, _values[i]);
         }
-        record.Append('\n');
+        EndRecord(record, start);
         return true;
     }
 

@@ -54,7 +54,7 @@ internal sealed class ParquetText : RecordText
                     values.Numbers[_next].ToString("R", CultureInfo.InvariantCulture)
                 );
         }
-        record.Append('\n');
+        EndRecord(record, start: 0);
         _next++;
         return true;
     }

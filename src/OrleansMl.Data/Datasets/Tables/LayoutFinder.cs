@@ -57,10 +57,8 @@ internal static class LayoutFinder
             Foreign = foreign,
             Separator = separator,
             SkippedLines = skipped,
-            FirstLine =
-                finder.FirstRow < records.Count
-                    ? records[finder.FirstRow].Line
-                    : records[^1].Line + 1,
+            // The sample omits empty records, and the first row may be one.
+            FirstLine = finder.FirstRow == 0 ? 1 : records[finder.FirstRow - 1].Line + 1,
             Names = names,
             HasHeader = finder.Header >= 0,
             Notes = [.. foreign?.Notes ?? [], .. Notes(records, finder, options, names)],

@@ -10,19 +10,22 @@ internal sealed class OpenTable : ITable
 {
     private readonly TextTable _table;
     private readonly DataOptions _limits;
+    private readonly bool _isVerbatim;
     private readonly List<string> _columnNotes = [];
     private readonly List<string> _warnings = [];
 
     public OpenTable(TableRequest request, DataOptions limits)
     {
         _limits = limits;
+        _isVerbatim = request.IsVerbatim;
         _table = new TextTable(
             [request.File],
             request.Options,
             before: request.Inherited,
             request.ExpectedNames,
             isWhole: true,
-            limits
+            limits,
+            layout => Adjust(layout, request)
         );
 
         var expected = request.ExpectedNames.ToHashSet();
@@ -51,7 +54,7 @@ internal sealed class OpenTable : ITable
         var (file, all) = _table.Open(0);
         using var closed = file;
         var places = columns.Select(c => all[Find(file.Name, c.Name)]).ToArray();
-        var pool = new TextPool();
+        var pool = new TextPool(_isVerbatim);
         var cells = columns.Select(c => Reader(file.Name, c, pool)).ToArray();
         DatasetColumn[] schema =
         [
@@ -102,6 +105,15 @@ internal sealed class OpenTable : ITable
     }
 
     public void Dispose() { }
+
+    // A workbook's empty rows are mostly formatted cells below the table.
+    private static TableLayout Adjust(TableLayout layout, TableRequest request) =>
+        layout with
+        {
+            KeepsEmptyRows = request.KeepsAllRows && (layout.HasRecords || layout.Foreign is null),
+            KeepsTotals = request.KeepsAllRows && layout.HasRecords,
+            IsVerbatim = request.IsVerbatim && layout.HasRecords,
+        };
 
     private string? FindUnitWarning(TableRequest request, string name, int column)
     {

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Datasets.Normalization;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -52,6 +53,12 @@ internal sealed class RecordReader : IDisposable
     /// <summary>Whether quoted fields stay exactly as written, and a record of empty quoted fields counts as one with a value.</summary>
     public bool IsVerbatim { get; init; }
 
+    /// <summary>Whether records without any value, including blank lines, are returned instead of skipped.</summary>
+    public bool ReturnsEmptyRecords { get; init; }
+
+    /// <summary>Whether the current record has no value.</summary>
+    public bool IsEmpty { get; private set; }
+
     /// <summary>Fields of the current record.</summary>
     public int Count { get; private set; }
 
@@ -87,6 +94,8 @@ internal sealed class RecordReader : IDisposable
             switch (parsed)
             {
                 case Parsed.Record:
+                case Parsed.Blank when ReturnsEmptyRecords:
+                    IsEmpty = parsed is Parsed.Blank;
                     return true;
                 case Parsed.Blank:
                 case Parsed.Cut when Fill():

@@ -34,6 +34,10 @@ internal abstract class RecordText : TextReader
     /// <summary>Writes the next record's line, its end included; false when there is none.</summary>
     protected abstract bool Write(StringBuilder record);
 
+    /// <summary>Ends a record that began at <paramref name="start"/>. A lone missing value gets quotes, which distinguish it from a blank line.</summary>
+    protected static void EndRecord(StringBuilder record, int start) =>
+        record.Append(record.Length == start ? "\"\"\n" : "\n");
+
     /// <summary>Writes a text, in quotes where its letters need them.</summary>
     protected static void AppendText(StringBuilder record, string text, bool inQuotes)
     {

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Datasets.Normalization;
+
 namespace OrleansMl.Data.Datasets.Tables;
 
 /// <summary>A file's beginning: some hundred lines where its lines allow, to find out its form.</summary>

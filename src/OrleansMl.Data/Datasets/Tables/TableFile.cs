@@ -12,6 +12,7 @@ internal sealed class TableFile : IDisposable
     private readonly TextReader _text;
     private readonly RecordReader _reader;
     private readonly int _named;
+    private bool _keepsTotals;
 
     public TableFile(DatasetSourceFile file, TableLayout layout, DataOptions options)
     {
@@ -19,11 +20,14 @@ internal sealed class TableFile : IDisposable
         _file = file;
         _options = options;
         _layout = layout;
+        _keepsTotals = layout.KeepsTotals;
         FileLength = new FileInfo(file.Path).Length;
         _text = layout.Foreign?.Read() ?? (TextReader)new DecodedText(file, layout.Text);
         _reader = new RecordReader(_text, file.Name, layout.Separator, options.MaxRecordLength)
         {
             IsRecordALine = layout.Foreign is not null,
+            IsVerbatim = layout.IsVerbatim,
+            ReturnsEmptyRecords = true,
         };
         for (var i = 0; i < layout.Names.Count; i++)
             if (layout.Names[i] is not null)
@@ -60,8 +64,8 @@ internal sealed class TableFile : IDisposable
     /// <summary>The line from which on the last rows sum up the others, once it was come to: they are none. 0 where there is none.</summary>
     public long SumsLine { get; private set; }
 
-    /// <summary>Whether such a row is a row as others.</summary>
-    private bool KeepsSums { get; set; }
+    /// <summary>The number of rows without any value that were skipped so far, and the line of the first.</summary>
+    public (long Count, long FirstLine) SkippedRows { get; private set; }
 
     public bool IsQuoted(int column) => column < _reader.Count && _reader.IsQuoted(column);
 
@@ -70,10 +74,10 @@ internal sealed class TableFile : IDisposable
     {
         do if (SumsLine > 0 || !_reader.Read())
             return false;
-        while (_reader.Line < _layout.FirstLine || IsFence());
+        while (_reader.Line < _layout.FirstLine || IsFence() || SkipIfEmpty());
         if (_reader.Count != _layout.Names.Count)
             CheckCount();
-        return KeepsSums || !TotalsRow.IsNamed(Label) || !IsSums();
+        return _keepsTotals || !TotalsRow.IsNamed(Label) || !IsSums();
     }
 
     public void Dispose()
@@ -82,12 +86,30 @@ internal sealed class TableFile : IDisposable
         _text.Dispose();
     }
 
+    private bool SkipIfEmpty()
+    {
+        if (!_reader.IsEmpty)
+            return false;
+
+        var isBlankLine = _reader.Count == 1;
+        if (_layout.KeepsEmptyRows && !isBlankLine && _reader.Count >= _named)
+            return false;
+
+        // A blank line can stand for missing values only in a workbook, or in a text file with one column.
+        var mayBeRow =
+            !isBlankLine
+            || (!_layout.HasRecords && (_layout.Foreign is not null || _layout.Names.Count == 1));
+        if (mayBeRow)
+            SkippedRows = (SkippedRows.Count + 1, SkippedRows.Count == 0 ? Line : SkippedRows.FirstLine);
+        return true;
+    }
+
     // Looked for but once, since a row in the middle may be called so too.
     private bool IsSums()
     {
-        KeepsSums = true;
+        _keepsTotals = true;
         var sums = TotalsRow.Find(
-            () => new TableFile(_file, _layout, _options) { KeepsSums = true },
+            () => new TableFile(_file, _layout with { KeepsTotals = true, KeepsEmptyRows = false }, _options),
             _layout.Names.Count
         );
         if (sums == Line)

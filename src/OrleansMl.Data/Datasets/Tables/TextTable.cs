@@ -16,7 +16,7 @@ internal sealed class TextTable
     private readonly int[][] _places;
     private readonly ColumnTypeEvidence[] _facts;
     private readonly DataOptions _limits;
-    private readonly SortedDictionary<string, long> _sums = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, List<string>> _skipped = new(StringComparer.Ordinal);
     private bool _hasUnquoted;
 
     /// <summary>Looks at the files.</summary>
@@ -26,13 +26,15 @@ internal sealed class TextTable
     /// <param name="expected">Names that the columns may have.</param>
     /// <param name="isWhole">Whether to look at all rows; else <see cref="ReadAgainException"/> tells where the first ones don't suffice.</param>
     /// <param name="limits">The limits.</param>
+    /// <param name="adjust">Changes each file's layout before its rows are read; null: none is changed.</param>
     public TextTable(
         IReadOnlyList<DatasetSourceFile> files,
         TableOptions options,
         TableOptions? before,
         IReadOnlyList<string> expected,
         bool isWhole,
-        DataOptions limits
+        DataOptions limits,
+        Func<TableLayout, TableLayout>? adjust = null
     )
     {
         _files = files;
@@ -44,6 +46,8 @@ internal sealed class TextTable
             limits.MissingValues
         );
         _layouts = [.. files.Select(f => LayoutFinder.Find(f, options, expected, isWhole, limits))];
+        if (adjust is not null)
+            _layouts = [.. _layouts.Select(adjust)];
         Names = Union();
         _places = [.. _layouts.Select(Places)];
         _facts = [.. Names.Select(_ => new ColumnTypeEvidence())];
@@ -68,7 +72,7 @@ internal sealed class TextTable
     public ColumnDecisions Decisions { get; }
 
     /// <summary>Whether quotes stand around texts alone.</summary>
-    public bool QuotesTell => _hasUnquoted || Layout.Foreign?.Names is not null;
+    public bool QuotesTell => _hasUnquoted || Layout.HasRecords;
 
     public TableLayout Layout => _layouts[0];
 
@@ -83,11 +87,7 @@ internal sealed class TextTable
         _layouts[0].Names.Count <= column || _layouts[0].Names[column] is null;
 
     /// <summary>A file was read to its end.</summary>
-    public void Ended(TableFile file)
-    {
-        if (file.SumsLine > 0)
-            _sums[file.Name] = file.SumsLine;
-    }
+    public void Ended(TableFile file) => _skipped[file.Name] = [.. DescribeSkipped(file)];
 
     /// <summary>What the layouts leave out or assume.</summary>
     public IEnumerable<string> Notes() =>
@@ -96,10 +96,22 @@ internal sealed class TextTable
                 (l, i) => l.Notes.Select(n => _files.Count == 1 ? n : $"{_files[i].Name}: {n}")
             )
             .Concat(
-                _sums.Select(s =>
-                    $"{(_files.Count == 1 ? "" : $"{s.Key}: ")}line {s.Value} is a totals row and was skipped, along with all lines after it"
+                _skipped.SelectMany(file =>
+                    file.Value.Select(note => _files.Count == 1 ? note : $"{file.Key}: {note}")
                 )
             );
+
+    private static IEnumerable<string> DescribeSkipped(TableFile file)
+    {
+        if (file.SumsLine > 0)
+            yield return $"line {file.SumsLine} is a totals row and was skipped, along with all lines after it";
+
+        var (count, line) = file.SkippedRows;
+        if (count == 1)
+            yield return $"line {line} has no values and was skipped";
+        else if (count > 1)
+            yield return $"{count} rows have no values and were skipped, the first on line {line}";
+    }
 
     private static string NameOf(TableLayout layout, int column) =>
         layout.Names[column] ?? $"column_{column + 1}";

@@ -15,18 +15,21 @@ internal sealed class CsvRows : IRowFormat
     private readonly TableInputs _inputs;
     private readonly IReadOnlyList<PredictionColumn> _answers;
     private readonly List<string> _names;
+    private readonly bool _hasIds;
     private readonly StringBuilder _text = new();
 
-    public CsvRows(ModelSignature signature, TableInputs inputs, bool isExplained)
+    public CsvRows(ModelSignature signature, TableInputs inputs, bool isExplained, bool hasIds)
     {
         _signature = signature;
         _inputs = inputs;
+        _hasIds = hasIds;
         _answers = PredictionColumn.Of(signature);
         if (isExplained)
             _answers = [.. _answers, .. PredictionColumn.OfExplanation(signature)];
         _names = [.. inputs.Columns.Skip(inputs.Written).Select(column => column.Name)];
         var taken = _names.ToHashSet();
-        foreach (var name in _answers.Select(answer => answer.Name).Append(Note))
+        string[] last = hasIds ? ["prediction_id", "prediction_row", Note] : [Note];
+        foreach (var name in _answers.Select(answer => answer.Name).Concat(last))
         {
             var free = name;
             for (var i = 2; !taken.Add(free); i++)
@@ -77,6 +80,8 @@ internal sealed class CsvRows : IRowFormat
                         : _answers[i].Text(output, answer, classes),
                     false
                 );
+            if (_hasIds)
+                AppendId(answer < 0 ? null : answers.PredictionId, answer);
             CsvText.Append(
                 _text,
                 refused is null
@@ -86,6 +91,12 @@ internal sealed class CsvRows : IRowFormat
             );
             Flush(target);
         }
+    }
+
+    private void AppendId(string? id, int row)
+    {
+        CsvText.Append(_text, id ?? "", false);
+        CsvText.Append(_text, id is null ? "" : $"{row}", false);
     }
 
     private void Flush(IBufferWriter<byte> target)

@@ -47,7 +47,8 @@ internal sealed class DatasetPredictions(
                 $"split: expected train, validation or test, got '{split}'."
             );
 
-        var (version, _) = await service.DescribeAsync(model, reference, context);
+        var route = await service.RouteAsync(model, reference, context);
+        var version = route.Version;
         var dataset = await DatasetEndpoints.FindAsync(
             name,
             QueryReading.Text(context.Request, "version") ?? "latest",
@@ -65,7 +66,7 @@ internal sealed class DatasetPredictions(
             [.. warnings.Select(warning => $"warning: {warning}")],
             columns => ReadAsync(dataset, split, columns, context.RequestAborted)
         );
-        await stream.WriteAsync(version, table, context);
+        await stream.WriteAsync(route, table, context);
     }
 
     private async IAsyncEnumerable<(TableBatch Batch, int[] Rows)> ReadAsync(

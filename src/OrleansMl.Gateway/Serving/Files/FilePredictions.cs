@@ -24,7 +24,8 @@ internal sealed class FilePredictions(
     /// <summary>Scores the request's body as a file.</summary>
     public async Task AnswerAsync(string model, string reference, HttpContext context)
     {
-        var (version, _) = await service.DescribeAsync(model, reference, context);
+        var route = await service.RouteAsync(model, reference, context);
+        var version = route.Version;
         var callers = await signatures.OfCallersAsync(version, context.RequestAborted);
         var training = await missingWords.FindAsync(version, context.RequestAborted);
 
@@ -35,6 +36,10 @@ internal sealed class FilePredictions(
             ExpectedNames = TableInputs.Names(callers),
             Inherited = training.Options,
             TrainingColumns = training.Columns,
+            KeepsAllRows = true,
+            // Strings must reach the model as they did in training, and only the import of a text file normalizes them.
+            IsVerbatim =
+                training.IsVerbatim || callers.Inputs.Any(input => input.Dimensions is not null),
         };
         using var table = await ScoringCalls.OffPoolAsync(
             () => reader.Open(request),
@@ -45,7 +50,7 @@ internal sealed class FilePredictions(
             [.. table.Reading, .. training.Notes],
             columns => ReadAsync(table, columns, context.RequestAborted)
         );
-        await stream.WriteAsync(version, scored, context);
+        await stream.WriteAsync(route, scored, context);
     }
 
     private static async IAsyncEnumerable<(TableBatch Batch, int[] Rows)> ReadAsync(

@@ -41,6 +41,7 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
                 writer.WritePropertyName("prediction"u8);
                 predictions.Write(writer, answer, answers.Notes(row));
                 WriteImputed(writer, answers.Imputed(row));
+                WriteId(writer, answers.PredictionId, answer);
             }
             else
                 writer.WriteString("error"u8, refused);
@@ -49,6 +50,14 @@ internal sealed class JsonRows(ModelSignature signature, TableInputs inputs) : I
             target.Write("\n"u8);
             writer.Reset();
         }
+    }
+
+    private static void WriteId(Utf8JsonWriter writer, string? id, int row)
+    {
+        if (id is null)
+            return;
+        writer.WriteString("predictionId"u8, id);
+        writer.WriteNumber("predictionRow"u8, row);
     }
 
     private static void WriteImputed(Utf8JsonWriter writer, IEnumerable<CellNote> cells)

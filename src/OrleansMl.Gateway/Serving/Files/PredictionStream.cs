@@ -6,7 +6,6 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
@@ -42,9 +41,9 @@ internal sealed class PredictionStream(
     private readonly ScoringCalls _calls = new(models, time);
 
     /// <summary>Writes the response. Nothing is sent before the first rows are scored, so that a table that does not fit gets a 4xx.</summary>
-    public async Task WriteAsync(ModelVersionId version, ScoredTable table, HttpContext context)
+    public async Task WriteAsync(InferenceRoute route, ScoredTable table, HttpContext context)
     {
-        var aborted = context.RequestAborted;
+        var (version, aborted) = (route.Version, context.RequestAborted);
         var source = table.Source with
         {
             AllowsOrder = true,
@@ -56,11 +55,12 @@ internal sealed class PredictionStream(
 
         var explain = ExplainParameter.OfQuery(QueryReading.Text(context.Request, "explain"));
         var calls = explain is null ? _calls : _calls.WithExplanation(explain);
+        var hasIds = !route.Prediction.IsNone;
         if (QueryReading.Flag(context.Request, "unmonitored"))
         {
             // Applications must not evade the payload log. Trainers can already run unmonitored evaluation tasks.
             if (Caller.May(context, Permission.Train, ResourceKind.Model, version.Name))
-                calls = calls.WithoutMonitoring();
+                (calls, hasIds) = (calls.WithoutMonitoring(), false);
             else
                 table = table with { Reading = [StillMonitored, .. table.Reading] };
         }
@@ -68,19 +68,16 @@ internal sealed class PredictionStream(
         var inputs = new TableInputs(rowInputs);
         IRowFormat format = WantsLines(context.Request)
             ? new JsonRows(rowInputs.Signature, inputs)
-            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null);
+            : new CsvRows(rowInputs.Signature, inputs, isExplained: explain is not null, hasIds);
         if (format is CsvRows csv)
             table = table with { Reading = [.. table.Reading, .. csv.DescribeProbabilities()] };
 
-        var route = await models.RouteAsync(
-            new InferenceCall(version.Name, $"{version.Version}", Caller: "file"),
-            aborted
-        );
         var features = rowInputs.Join is { } join
             ? await SummarizeAsync(join, table, aborted)
             : null;
 
         var output = context.Response.BodyWriter;
+        var batches = 0UL;
         await foreach (var (batch, wanted) in table.Read(inputs.Columns))
         {
             var joined = await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted);
@@ -109,6 +106,11 @@ internal sealed class PredictionStream(
                     Outputs = answered.Outputs,
                 };
 
+                var id =
+                    hasIds && answered.Rows.Length > 0
+                        ? Identify(route, batches++, response, rowInputs.Signature)
+                        : null;
+
                 if (!context.Response.HasStarted)
                     Begin(context, format, table, features);
                 format.Write(
@@ -119,6 +121,9 @@ internal sealed class PredictionStream(
                         answered,
                         answered.Rows.Length == 0 ? null : response
                     )
+                    {
+                        PredictionId = id,
+                    }
                 );
                 await output.FlushAsync(aborted);
             }
@@ -129,6 +134,18 @@ internal sealed class PredictionStream(
             Begin(context, format, table, features);
             await output.FlushAsync(aborted);
         }
+    }
+
+    // An explanation's outputs follow the model's own, and are not predictions.
+    private string Identify(
+        InferenceRoute route,
+        ulong batch,
+        InferenceResponse response,
+        ModelSignature signature
+    )
+    {
+        var own = response with { Outputs = [.. response.Outputs.Take(signature.Outputs.Count)] };
+        return models.Identify(route, batch, own).ToString();
     }
 
     // Each call must stay within the cost limit of an explanation.

@@ -22,6 +22,9 @@ internal sealed record RowPredictions(
     private ILookup<int, string>? _notes;
     private ILookup<int, CellNote>? _imputed;
 
+    /// <summary>The ID for reporting the outcomes of these rows, each with its place among the predictions; null if there is none.</summary>
+    public string? PredictionId { get; init; }
+
     /// <summary>Goes through the rows: the row, its place among the answers or -1, and why it has none.</summary>
     public IEnumerable<(int Row, int Answer, string? Refused)> Each()
     {

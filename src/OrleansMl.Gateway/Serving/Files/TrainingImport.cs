@@ -10,4 +10,8 @@ internal sealed record TrainingImport(
     TableOptions? Options,
     IReadOnlyList<DatasetColumn> Columns,
     IReadOnlyList<string> Notes
-);
+)
+{
+    /// <summary>Whether the training data's strings are known to have been stored without normalization, as those of Parquet files are.</summary>
+    public bool IsVerbatim { get; init; }
+}

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Gateway.Serving.Invocations;
 
@@ -8,11 +9,15 @@ namespace OrleansMl.Gateway.Serving.Invocations;
 internal static class InvocationCsv
 {
     /// <exception cref="InvalidInputException">There is no header line, or a quotation mark is not closed.</exception>
-    public static JsonObject ToSplit(ReadOnlySpan<byte> utf8)
+    public static JsonObject ToSplit(ReadOnlySpan<byte> utf8, List<string> notes)
     {
-        var rows = ReadRows(Encoding.UTF8.GetString(utf8).TrimStart('\uFEFF'));
+        var text = Encoding.UTF8.GetString(utf8).TrimStart('\uFEFF');
+        var rows = ReadRows(text, out var blankLines);
         if (rows.Count == 0)
             throw new InvalidInputException("The body is empty: expected CSV with a header line.");
+
+        if (blankLines > 0 && rows[0].Count == 1)
+            notes.Add($"skipped {Plurals.Count(blankLines, "blank line")}; write a missing value as \"\"");
 
         return new JsonObject
         {
@@ -21,14 +26,18 @@ internal static class InvocationCsv
         };
     }
 
-    private static List<JsonArray> ReadRows(string text)
+    private static List<JsonArray> ReadRows(string text, out int blankLines)
     {
+        blankLines = 0;
         List<JsonArray> rows = [];
         var position = 0;
         while (position < text.Length)
         {
             if (text[position] is '\r' or '\n')
             {
+                var endsCrLf = position > 0 && text[position - 1] == '\r' && text[position] == '\n';
+                if (rows.Count > 0 && !endsCrLf)
+                    blankLines++;
                 position++;
                 continue;
             }

@@ -33,7 +33,8 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         ModelSignature signature
     )
     {
-        var (form, content) = isCsv ? (Split, InvocationCsv.ToSplit(body)) : ReadJson(body);
+        List<string> notes = [];
+        var (form, content) = isCsv ? (Split, InvocationCsv.ToSplit(body, notes)) : ReadJson(body);
         var buffer = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(buffer);
         var reader = new InvocationReader(signature, writer);
@@ -44,7 +45,7 @@ internal sealed partial class InvocationReader(ModelSignature signature, Utf8Jso
         writer.WriteEndArray();
         writer.WriteEndObject();
         writer.Flush();
-        return (buffer.WrittenMemory, reader.Notes());
+        return (buffer.WrittenMemory, [.. notes, .. reader.Notes()]);
     }
 
     private List<string> Notes()

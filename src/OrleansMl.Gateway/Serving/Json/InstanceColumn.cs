@@ -105,6 +105,7 @@ internal sealed class InstanceColumn
         int written;
         if (
             _size > 0
+            && !_input.IsDate
             && reader.TokenType != JsonTokenType.Null
             && TensorElements.TryWrite(ref reader, _datatype, target)
         )
@@ -115,7 +116,8 @@ internal sealed class InstanceColumn
                 Name,
                 _datatype,
                 _written,
-                $"instances[{index}].{Name}"
+                $"instances[{index}].{Name}",
+                _input.IsDate ? DateNumbers.Expected : null
             );
         if (_input.KnowsValues && _input.IsUnseen(target[..written]))
             _unseen.Add(new CellNote(index, Name, Show(ref reader)));

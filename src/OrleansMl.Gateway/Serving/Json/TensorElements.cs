@@ -156,7 +156,8 @@ internal static class TensorElements
         string tensor,
         string datatype,
         long index,
-        string? place = null
+        string? place = null,
+        string? expected = null
     )
     {
         var got = token.TokenType switch
@@ -176,7 +177,7 @@ internal static class TensorElements
             (
                 place is null
                     ? $"input '{tensor}': expected {Describe(datatype)} values, got {got} at element {index}"
-                    : $"{place}: expected {Describe(datatype)}, got {got}"
+                    : $"{place}: expected {expected ?? Describe(datatype)}, got {got}"
             ) + (token.TokenType == JsonTokenType.Null ? $"; {NoMissing(datatype)}." : ".")
         );
     }

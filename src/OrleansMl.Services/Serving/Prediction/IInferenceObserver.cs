@@ -10,4 +10,7 @@ public interface IInferenceObserver
     /// memory goes back to a pool afterwards; or holds the <see cref="TensorMemory"/> of request and response for as long as it reads.
     /// </summary>
     void Answered(in InferenceRoute route, InferenceRequest request, InferenceResponse response);
+
+    /// <summary>Called when rows of a table, which <see cref="Answered"/> has seen without an ID, get the route's prediction ID. The same rules apply.</summary>
+    void Identified(in InferenceRoute route, InferenceResponse response) { }
 }

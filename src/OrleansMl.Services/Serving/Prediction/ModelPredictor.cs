@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Serving.Caching;
@@ -67,6 +68,27 @@ public sealed class ModelPredictor(
         InferenceRequest request,
         CancellationToken cancellationToken
     ) => await PredictAsync(await RouteAsync(call, cancellationToken), request, cancellationToken);
+
+    /// <summary>
+    /// Issues the prediction ID of one batch of a table, and keeps the batch's predictions for their ground truth. The batch is not
+    /// counted in the traffic statistics, where its size and low priority would distort the version's latency.
+    /// </summary>
+    /// <param name="route">The table's route, which has a prediction ID.</param>
+    /// <param name="batch">The batch's number within the table.</param>
+    /// <param name="response">The model's outputs for the batch.</param>
+    public PredictionId Identify(InferenceRoute route, ulong batch, InferenceResponse response)
+    {
+        var table = route.Prediction;
+        var id = new PredictionId(
+            table.Version,
+            table.Experiment,
+            table.Milliseconds,
+            unchecked(table.Number + batch)
+        );
+        foreach (var observer in _observers)
+            observer.Identified(route with { Prediction = id }, response);
+        return id;
+    }
 
     /// <summary>Returns how many rows with these inputs one request can explain within the cost limit; at least 1.</summary>
     /// <exception cref="Contracts.InvalidInputException">The inputs cannot be split into features.</exception>

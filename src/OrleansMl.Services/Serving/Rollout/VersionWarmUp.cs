@@ -99,7 +99,8 @@ public sealed class VersionWarmUp(
     )
     {
         await silos.LoadAsync(silo, version, cancellationToken);
-        if (sample is null)
+        // The NaN may come from generated inputs, and a classifier would reject them.
+        if (sample is null || sample.Outputs.Any(ClassScores.HasNaN))
             return;
         var answer = await silos.PredictAsync(
             silo,

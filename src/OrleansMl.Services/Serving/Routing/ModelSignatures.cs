@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
@@ -54,6 +55,18 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
             cancellationToken
         );
         return callers with { Inputs = [.. callers.Inputs.Where(input => input.Feature is null)] };
+    }
+
+    /// <summary>Checks the unit of the dates in tensors that a caller built. Dates that the server parsed need no check.</summary>
+    /// <exception cref="InvalidInputException">The dates are not microseconds since 1970.</exception>
+    public async ValueTask CheckDatesAsync(
+        ModelVersionId version,
+        InferenceRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        if (request?.Inputs is { } inputs)
+            DateNumbers.Check(await OfCallersAsync(version, cancellationToken), inputs);
     }
 
     /// <summary>Returns the path from a table's rows to the version's inputs. The caller disposes of it.</summary>

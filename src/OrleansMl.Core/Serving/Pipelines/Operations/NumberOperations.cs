@@ -28,6 +28,7 @@ internal static class NumberOperations
             new PipelineValueType(labels.Count > 0 ? TensorDatatypes.Bytes : "INT64", []),
             (inputs, rows) =>
             {
+                ClassScores.Require(inputs[0]);
                 var numbers = TensorValues.Numbers(inputs[0]);
                 var width = rows == 0 ? 0 : numbers.Length / rows;
                 var indices = new long[rows];
@@ -50,10 +51,13 @@ internal static class NumberOperations
                 Datatype = "BOOL",
             },
             (inputs, _) =>
-                (
+            {
+                ClassScores.Require(inputs[0]);
+                return (
                     Inner(inputs[0]),
                     [.. TensorValues.Numbers(inputs[0]).Select(n => n >= at ? (byte)1 : (byte)0)]
-                )
+                );
+            }
         );
 
     /// <summary>Any number to FP32: multiplied, then added to, in FP32.</summary>

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 
-namespace OrleansMl.Data.Datasets.Tables;
+namespace OrleansMl.Core.Datasets.Normalization;
 
 /// <summary>
 /// Joins letters with the accents that are stored behind them, as macOS does: Unicode's form C of Latin, Greek, Cyrillic, Kana and

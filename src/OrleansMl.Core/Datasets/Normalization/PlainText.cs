@@ -1,9 +1,9 @@
 using System.Buffers;
 
-namespace OrleansMl.Data.Datasets.Tables;
+namespace OrleansMl.Core.Datasets.Normalization;
 
 /// <summary>Writes alike what looks alike: letters whose accents are stored apart, spaces that don't break, digits of full width.</summary>
-internal static class PlainText
+public static class PlainText
 {
     private const char FirstCombining = '\u0300';
     private const char FullWidth = '\uFF00';
