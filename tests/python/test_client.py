@@ -173,6 +173,37 @@ def test_predictions_follow_the_traffic_policy(client, silo, parcels, monkeypatc
             assert client.predict(name, rows.assign(weight_kg="2"), request_key=key).attrs == {"model": model}
 
 
+def test_outcomes_are_joined_with_the_rows_of_a_dataframe_and_of_a_file(client, silo, run, parcels, tmp_path):
+    name = run.model.partition("@")[0]
+    with pytest.raises(orleansml.InvalidInputError, match="no prediction IDs.*traffic section"):
+        client.predict(name, parcels, ids=True)
+    path = f"/api/v1/models/{name}"
+    assert silo.http("PUT", f"{path}/serving", {"policy": {"traffic": {}, "watch": {"quality": {}}}})[0] == 200
+
+    try:
+        rows = parcels.astype({"weight_kg": str})
+        rows.loc[3, "weight_kg"] = "heavy"
+        with pytest.warns(orleansml.DataWarning, match="1 row"):
+            frame = client.predict(name, rows, ids=True, errors="coerce")
+        rows.to_csv(tmp_path / "rows.csv", index=False)
+        silo.oml("predict", name, "--file", tmp_path / "rows.csv", "--output", tmp_path / "scored.csv")
+        file = pd.read_csv(tmp_path / "scored.csv")
+
+        # Each row's own prediction is reported as its label, so only a wrong join can lower the accuracy.
+        for scored, labels in [(frame[::-1], frame["prediction"]), (file, "predicted_late")]:
+            with pytest.warns(orleansml.DataWarning, match="1 row.* no prediction ID"):
+                counts = client.report_outcomes(name, scored, label=labels, value=[1] * len(rows))
+            assert (counts["joined"], counts["counted"], counts["skipped"]) == (len(rows) - 1, len(rows) - 1, 1)
+
+        assert client.report_outcomes(name, file[:3], label="predicted_late")["repeated"] == 3
+        arrays = client.predict(name, dict(parcels[:3].drop(columns="late")), ids=True)
+        assert client.report_outcomes(name, arrays, label="prediction")["joined"] == 3
+        assert frame["prediction"].nunique() == 2
+        assert "Accuracy 1 (" in silo.oml("model", "watch", name).stdout
+    finally:
+        silo.http("PUT", f"{path}/serving", {"policy": {}})
+
+
 def test_doubtful_rows_cause_warnings_and_unreadable_rows_errors(client, run, parcels):
     rows = parcels[:3].set_axis(["a", "b", "c"])
 

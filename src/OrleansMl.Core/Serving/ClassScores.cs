@@ -10,14 +10,19 @@ namespace OrleansMl.Core.Serving;
 public static class ClassScores
 {
     /// <summary>Returns the outputs to compute: the requested ones first, then the class scores that they lack. Empty means all.</summary>
-    public static IReadOnlyList<string> AddTo(IReadOnlyList<string> requested, ModelSignature signature)
+    public static IReadOnlyList<string> AddTo(
+        IReadOnlyList<string> requested,
+        ModelSignature signature
+    )
     {
         ArgumentNullException.ThrowIfNull(requested);
         ArgumentNullException.ThrowIfNull(signature);
         if (requested.Count == 0)
             return requested;
 
-        var scores = signature.Outputs.Where(output => IsScore(output.Name, output.Datatype, signature));
+        var scores = signature.Outputs.Where(output =>
+            IsScore(output.Name, output.Datatype, signature)
+        );
         return [.. requested.Union(scores.Select(output => output.Name))];
     }
 
@@ -71,10 +76,9 @@ public static class ClassScores
     private static string Describe(InferenceTensor scores)
     {
         var numbers = TensorValues.Numbers(scores);
-        var row =
-            scores.Shape is [> 1 and var rows, ..]
-                ? $" for the row at index {Array.FindIndex(numbers, double.IsNaN) / (numbers.Length / rows)}"
-                : "";
+        var row = scores.Shape is [> 1 and var rows, ..]
+            ? $" for the row at index {Array.FindIndex(numbers, double.IsNaN) / (numbers.Length / rows)}"
+            : "";
         return $"the scores in '{scores.Name}' are NaN{row}, so no class can be predicted. Check for input values that the model cannot handle, such as all zeros or very large numbers.";
     }
 }

@@ -66,6 +66,7 @@ compare_runs = _default.compare_runs
 load_weights = _default.load_weights
 deploy = _default.deploy
 predict = _default.predict
+report_outcomes = _default.report_outcomes
 get_model = _default.get_model
 list_models = _default.list_models
 list_versions = _default.list_versions
@@ -139,6 +140,7 @@ __all__ = [
     "predict",
     "promote",
     "read_features",
+    "report_outcomes",
     "run_notebook",
     "run_script",
     "save_feature_view",

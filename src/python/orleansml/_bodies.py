@@ -1,5 +1,6 @@
 """Request bodies that can be sent again."""
 
+import datetime
 import json
 import os
 import uuid
@@ -9,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+import pandas as pd
 
 from .errors import InvalidInputError
 
@@ -80,7 +82,24 @@ def listed(value: str | Sequence[Any] | None) -> list[Any] | None:
     return [value] if isinstance(value, str) else list(value)
 
 
+def plain_time(value: Any) -> str | float | None:
+    """Returns a date or a duration as a table's column is read: ISO 8601 to the microsecond, or seconds."""
+    if pd.isna(value):
+        return None
+    if isinstance(value, np.timedelta64 | datetime.timedelta):
+        return float(pd.Timedelta(value) / pd.Timedelta(seconds=1))
+
+    time = pd.Timestamp(value)
+    time = time if time.tz is None else time.tz_convert(None)
+    return str(time.to_pydatetime(warn=False)).removesuffix(" 00:00:00")
+
+
 def _plain(value: Any) -> object:
+    if isinstance(value, np.ndarray) and value.dtype.kind in "Mm":
+        return list(value) if value.ndim else value[()]
+    if isinstance(value, np.datetime64 | np.timedelta64):
+        # tolist() would return a bare count of nanoseconds.
+        return plain_time(value)
     if hasattr(value, "isoformat"):
         return value.isoformat()
     if isinstance(value, np.generic) or hasattr(value, "tolist"):

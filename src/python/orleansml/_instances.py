@@ -1,5 +1,6 @@
 """Arrays as the `instances` of a JSON request."""
 
+import datetime
 from collections.abc import Mapping
 from typing import Any
 
@@ -7,6 +8,7 @@ import numpy as np
 import numpy.typing as npt
 import pandas as pd
 
+from ._bodies import plain_time
 from .errors import InvalidInputError
 
 Arrays = dict[str, npt.NDArray[Any]]
@@ -16,6 +18,8 @@ Arrays = dict[str, npt.NDArray[Any]]
 _MAX_ROWS = 2_000
 _MAX_BYTES = 8 << 20
 _BYTES_PER_NUMBER = 24
+
+_TIMES = (np.datetime64, np.timedelta64, datetime.datetime, datetime.timedelta)
 
 
 def to_numpy(values: Any) -> npt.NDArray[Any]:
@@ -66,6 +70,12 @@ def of(arrays: Arrays) -> list[Any]:
 def _with_nulls(name: str, values: npt.NDArray[Any]) -> list[Any]:
     if values.dtype.kind == "f" and np.isinf(values).any():
         raise InvalidInputError(f"{name or 'The array'} has infinite values. Replace them with NaN or a number.")
-    objects = values.astype(object)
+    if values.dtype.kind in "MmO":
+        # astype(object) would turn NumPy's dates and durations into bare counts of their unit.
+        cells = (plain_time(value) if isinstance(value, _TIMES) else value for value in values.flat)
+        objects = np.fromiter(cells, object, values.size).reshape(values.shape)
+    else:
+        objects = values.astype(object)
+
     objects[pd.isna(values)] = None
     return list(objects.tolist())

@@ -16,7 +16,7 @@ import pandas as pd
 from . import _frames, _instances, _references
 from ._bodies import Body, json_body
 from ._prediction_frame import PredictionFrame
-from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, read_json
+from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, new_id, read_json
 from ._warnings import warn
 from .errors import DataWarning, InvalidInputError, NotFoundError, PermissionDeniedError
 
@@ -24,6 +24,7 @@ Rows: TypeAlias = "pd.DataFrame | pd.Series[Any] | npt.NDArray[Any] | Sequence[A
 OnError = Literal["raise", "coerce"]
 
 CHUNK_ROWS = 50_000
+ID_COLUMNS = ["prediction_id", "prediction_row"]
 _NOTES_SHOWN = 5
 _MATCHED_BY_POSITION = "The model has no column names"
 _PRINTABLE = "".join(map(chr, range(32, 127)))
@@ -35,32 +36,46 @@ _PLAIN_KINDS = {"BYTES": {"string"}, "BOOL": {"boolean"}}
 
 @dataclass
 class _Call:
-    """The requests of one `predict`. The first uses the caller's reference, and pins the others to its version."""
+    """The requests of one `predict`. The first uses the caller's reference, and pins the others to its version.
+
+    A request for a version number gets no prediction ID, so a call that wants IDs is never pinned.
+    """
 
     transport: Transport
     name: str
     reference: str | None
     headers: dict[str, str]
+    wants_ids: bool
     version: str | None = None
     prediction_id: str | None = None
 
     @property
     def path(self) -> str:
-        reference = self.version or self.reference
+        reference = self.reference if self.wants_ids else self.version or self.reference
         return api("models", self.name) if reference is None else api("models", self.name, "versions", reference)
 
 
 def predict(
-    transport: Transport, name: str, reference: str | None, rows: Rows, errors: OnError, request_key: str | None = None
+    transport: Transport,
+    name: str,
+    reference: str | None,
+    rows: Rows,
+    errors: OnError,
+    request_key: str | None = None,
+    ids: bool = False,
 ) -> pd.DataFrame:
     if errors not in ("raise", "coerce"):
         raise InvalidInputError(f"errors: expected 'raise' or 'coerce', got {errors!r}.")
     if isinstance(rows, list) and rows and isinstance(rows[0], Mapping):
         rows = pd.DataFrame(rows)
 
+    if ids and request_key is None:
+        # The key keeps all requests of this call on one version of a split or canary.
+        request_key = new_id()
+
     # Printable ASCII is sent as it is, so that a key selects the same version as over HTTP.
     headers = {} if request_key is None else {"X-Request-Key": quote(str(request_key), safe=_PRINTABLE)}
-    call = _Call(transport, name, reference, headers)
+    call = _Call(transport, name, reference, headers, ids)
     version = _find_version(transport, name, reference)
 
     if not isinstance(rows, pd.DataFrame):
@@ -69,6 +84,8 @@ def predict(
         scored = _score_frame(call, rows, len(rows))
     elif arrays := _arrays_with_vectors(rows, version):
         scored = _score_arrays(call, arrays)
+    elif ids:
+        scored = _score_frame(call, rows, max(len(rows), 1))
     elif len(rows) and _has_traffic_policy(call):
         scored = _score_frame_as_traffic(call, rows, version["signature"]["inputs"])
     else:
@@ -83,7 +100,7 @@ def predict(
 
     builder = PredictionFrame(version and version["signature"], _training_data(transport, version))
     index = rows.index if isinstance(rows, pd.DataFrame | pd.Series) else None
-    frame = _collect(scored, builder, index, errors)
+    frame = _collect(scored, builder, index, errors, ids)
     frame.attrs["model"] = version["id"] if version else "@".join(filter(None, [name, call.version]))
     if call.prediction_id:
         frame.attrs["prediction_id"] = call.prediction_id
@@ -98,7 +115,7 @@ def _has_traffic_policy(call: _Call) -> bool:
 
 
 def _score_frame_as_traffic(call: _Call, frame: pd.DataFrame, inputs: list[Json]) -> Iterator[Json]:
-    """Sends the first rows as JSON, because the route for tables neither counts, shadows nor names its predictions."""
+    """Sends the first rows as JSON, because the route for tables neither counts nor shadows its predictions."""
     try:
         arrays = _plain_arrays(frame[:CHUNK_ROWS], inputs)
         count = _instances.rows_per_request(arrays)
@@ -110,7 +127,7 @@ def _score_frame_as_traffic(call: _Call, frame: pd.DataFrame, inputs: list[Json]
         call.version = call.transport.call("GET", path, read_json, headers=call.headers)["versions"][0]
 
         yield from _score_frame(call, frame, CHUNK_ROWS)
-        warn(f"The traffic policy did not count or shadow this call, which has no prediction ID. {error}", DataWarning)
+        warn(f"The traffic policy did not count or shadow this call. {error}", DataWarning)
     else:
         yield from first
         yield from _score_frame(call, frame[len(first) :], CHUNK_ROWS)
@@ -126,9 +143,8 @@ def _plain_arrays(frame: pd.DataFrame, inputs: list[Json]) -> _instances.Arrays:
                 raise InvalidInputError(f"The DataFrame has no column {name!r}.")
             values = columns[name].to_numpy(object)
             kind = pd.api.types.infer_dtype(values[~pd.isna(values)])
-            if kind == "datetime" and tensor.get("kind") == "date":
-                values = np.array([None if pd.isna(value) else value.isoformat() for value in values], object)
-            elif kind != "empty" and kind not in _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS):
+            is_date = kind == "datetime" and tensor.get("kind") == "date"
+            if not is_date and kind != "empty" and kind not in _PLAIN_KINDS.get(tensor["datatype"], _NUMBER_KINDS):
                 raise InvalidInputError(f"Column {name!r} has {kind} values, but its input is {tensor['datatype']}.")
             if kind in _NUMBER_KINDS and np.isinf(values[~pd.isna(values)].astype(float)).any():
                 raise InvalidInputError(f"Column {name!r} has infinite values.")
@@ -193,6 +209,8 @@ def _score_frame(call: _Call, frame: pd.DataFrame, chunk_rows: int) -> Iterator[
         # Numbered columns are as positional as an array's, but named columns suggest that their order does not matter.
         if start == 0 and reading.startswith(_MATCHED_BY_POSITION) and not isinstance(frame.columns, pd.RangeIndex):
             warn(reading.partition("\n")[0], DataWarning)
+        if call.wants_ids:
+            call.version = next((line["id"][0].partition("-")[0] for line in lines if line.get("id")), None)
         missing_features += features.get("missingRows", 0)
         yield from lines
 
@@ -205,7 +223,7 @@ def _score_table(call: _Call, table: Any) -> tuple[list[Json], Json, str]:
 
     def read(response: HTTPResponse) -> tuple[list[Json], Json, str]:
         whole_lines = (json.loads(line) for line in response if line.endswith(b"\n"))
-        lines = [line.get("prediction") or {"error": line["error"]} for line in whole_lines]
+        lines = [_prediction_of(line) for line in whole_lines]
         if len(lines) != table.num_rows:
             raise IncompleteRead(b"")
         features = json.loads(unquote(response.headers.get("X-Feature-Join", "{}")))
@@ -223,6 +241,15 @@ def _score_table(call: _Call, table: Any) -> tuple[list[Json], Json, str]:
     )
 
 
+def _prediction_of(line: Json) -> Json:
+    if "prediction" not in line:
+        return {"error": line["error"]}
+    prediction: Json = line["prediction"]
+    if "predictionId" in line:
+        prediction["id"] = (line["predictionId"], line["predictionRow"])
+    return prediction
+
+
 def _score_arrays(call: _Call, arrays: _instances.Arrays) -> Iterator[Json]:
     def read(response: HTTPResponse) -> Any:
         call.prediction_id = response.headers.get("X-Prediction-Id", call.prediction_id)
@@ -236,13 +263,24 @@ def _score_arrays(call: _Call, arrays: _instances.Arrays) -> Iterator[Json]:
             "POST", f"{call.path}/predict", read, body=body, timeout=TRANSFER_TIMEOUT, headers=call.headers
         )
         call.version = str(response["version"])
-        yield from response["predictions"]
+        for row, prediction in enumerate(response["predictions"]):
+            yield prediction | ({"id": (response["predictionId"], row)} if response.get("predictionId") else {})
+
+
+def _require_id(prediction: Json) -> tuple[str, int]:
+    if "id" not in prediction:
+        raise InvalidInputError(
+            "ids: the cluster issued no prediction IDs. The model's serving policy needs a traffic section, and the "
+            "model must be named without a version, or by an alias that is listed in traffic.aliases."
+        )
+    return prediction["id"][0], prediction["id"][1]
 
 
 def _collect(
-    scored: Iterator[Json], builder: PredictionFrame, index: "pd.Index[Any] | None", errors: OnError
+    scored: Iterator[Json], builder: PredictionFrame, index: "pd.Index[Any] | None", errors: OnError, wants_ids: bool
 ) -> pd.DataFrame:
     positions: list[int] = []
+    ids: list[tuple[str, int]] = []
     failures: list[str] = []
     notes: Counter[str] = Counter()
 
@@ -253,6 +291,8 @@ def _collect(
             if errors == "raise":
                 raise InvalidInputError(f"{failures[0]} To score the other rows, pass errors='coerce'.")
             continue
+        if wants_ids:
+            ids.append(_require_id(prediction))
         positions.append(position)
         notes.update(prediction.get("notes", []))
         builder.add(prediction)
@@ -263,6 +303,8 @@ def _collect(
         warn("; ".join(shown + others), DataWarning)
 
     frame = builder.build()
+    if wants_ids:
+        frame = frame.join(pd.DataFrame(ids, columns=ID_COLUMNS))
     if failures:
         warn(f"{len(failures):,} row(s) could not be scored. {failures[0]}", DataWarning)
         frame = frame.convert_dtypes(convert_floating=False, convert_string=False).set_axis(positions)

@@ -21,7 +21,13 @@ public sealed class EntranceTests(CasesSilo silo)
     private static readonly string[] Cities = ["Zürich", "İzmir", "東京", "São Paulo", "Αθήνα"];
 
     // Known cities with a separate accent, a non-breaking space and a leading space, and an unknown one.
-    private static readonly string[] OtherCities = ["Zu\u0308rich", "São\u00A0Paulo", " 東京", "Łódź"];
+    private static readonly string[] OtherCities =
+    [
+        "Zu\u0308rich",
+        "São\u00A0Paulo",
+        " 東京",
+        "Łódź",
+    ];
     private static readonly string[] Words = ["größe", "ΚΑΚΟΣ", "хорошо", "a,b", "\"so\"", "🙂"];
     private static readonly Row Empty = new(null, null, null, null);
 
@@ -32,12 +38,16 @@ public sealed class EntranceTests(CasesSilo silo)
     {
         await TrainAsync();
         using var host = new HostBuilder()
-            .UseOrleansClient(client => client.UseLocalhostClustering(silo.OrleansPort, "oml", "oml"))
+            .UseOrleansClient(client =>
+                client.UseLocalhostClustering(silo.OrleansPort, "oml", "oml")
+            )
             .Build();
         await host.StartAsync(Cancel);
         using var http = InferenceClient.OverHttp(new() { Endpoints = [silo.Address] });
         using var grpc = InferenceClient.OverGrpc(new() { Endpoints = [silo.GrpcAddress] });
-        using var grains = InferenceClient.OverGrains(host.Services.GetRequiredService<IGrainFactory>());
+        using var grains = InferenceClient.OverGrains(
+            host.Services.GetRequiredService<IGrainFactory>()
+        );
         IInferenceClient[] clients = [http, grpc, grains];
 
         for (var seed = 1; seed <= 3; seed++)
@@ -48,7 +58,9 @@ public sealed class EntranceTests(CasesSilo silo)
                 Empty,
                 .. Enumerable
                     .Range(0, random.Next(30, 400))
-                    .Select(_ => random.Next(10) == 0 ? Empty : Draw(random, [.. Cities, .. OtherCities])),
+                    .Select(_ =>
+                        random.Next(10) == 0 ? Empty : Draw(random, [.. Cities, .. OtherCities])
+                    ),
                 Empty,
             ];
             await CompareAsync(rows, clients, seed);
@@ -70,40 +82,82 @@ public sealed class EntranceTests(CasesSilo silo)
         {
             ["CSV file"] = await ScoreFileAsync("rows.csv", csv),
             ["JSON file"] = await ScoreFileAsync("rows.json", records),
-            ["invocations"] = Prices(await PostAsync("invocations", $$"""{"dataframe_records":{{records}}}""")),
+            ["invocations"] = Prices(
+                await PostAsync("invocations", $$"""{"dataframe_records":{{records}}}""")
+            ),
             ["CSV invocations"] = Prices(await PostAsync("invocations", csv, "text/csv")),
             ["batch job"] = await ScoreInJobAsync(rows, $"{Model}-{seed}"),
         };
         foreach (var (i, client) in clients.Index())
         {
-            var response = await client.InferAsync(Model, await ToRequestAsync(client, rows), null, Cancel);
-            results[$"tensor client {i}"] = [.. response.Outputs[0].AsFloat32().Select(price => (double)price)];
+            var response = await client.InferAsync(
+                Model,
+                await ToRequestAsync(client, rows),
+                null,
+                Cancel
+            );
+            results[$"tensor client {i}"] =
+            [
+                .. response.Outputs[0].AsFloat32().Select(price => (double)price),
+            ];
         }
 
         foreach (var (entrance, prices) in results)
         {
-            Assert.True(prices.Length == rows.Length, $"Seed {seed}, {entrance}: {prices.Length} of {rows.Length} rows.");
+            Assert.True(
+                prices.Length == rows.Length,
+                $"Seed {seed}, {entrance}: {prices.Length} of {rows.Length} rows."
+            );
             foreach (var (row, wanted, got) in rows.Zip(expected, prices))
-                Assert.True(Math.Abs(wanted - got) < 1e-3, $"Seed {seed}, {entrance}, {row}: {got}, not {wanted}.");
+                Assert.True(
+                    Math.Abs(wanted - got) < 1e-3,
+                    $"Seed {seed}, {entrance}, {row}: {got}, not {wanted}."
+                );
         }
     }
 
     private async Task RejectOtherUnitsAsync(IInferenceClient[] clients)
     {
-        var row = new Row(1, new DateTime(2026, 1, 20, 18, 0, 0, DateTimeKind.Unspecified), "東京", "größe");
+        var row = new Row(
+            1,
+            new DateTime(2026, 1, 20, 18, 0, 0, DateTimeKind.Unspecified),
+            "東京",
+            "größe"
+        );
         var microseconds = row.Microseconds;
-        var expected = Prices(await PostAsync("predict", JsonSerializer.Serialize(new { instances = new[] { row } }, JsonSerializerOptions.Web)));
+        var expected = Prices(
+            await PostAsync(
+                "predict",
+                JsonSerializer.Serialize(
+                    new { instances = new[] { row } },
+                    JsonSerializerOptions.Web
+                )
+            )
+        );
         Assert.Equal(expected, Prices(await PostAsync("predict", Body($"{microseconds}"))));
 
-        foreach (var number in new[] { microseconds / 1_000_000, microseconds / 1_000, microseconds * 1_000, 20260120 })
+        foreach (
+            var number in new[]
+            {
+                microseconds / 1_000_000,
+                microseconds / 1_000,
+                microseconds * 1_000,
+                20260120,
+            }
+        )
         {
             foreach (var route in new[] { "predict", "invocations" })
             foreach (var json in new[] { $"{number}", $"{number}.0", $"\"{number}\"" })
-                Assert.Contains(".at: expected a date", await PostAsync(route, Body(json), status: HttpStatusCode.BadRequest));
+                Assert.Contains(
+                    ".at: expected a date",
+                    await PostAsync(route, Body(json), status: HttpStatusCode.BadRequest)
+                );
 
             foreach (var client in clients)
             {
-                var error = await Assert.ThrowsAsync<OrleansMlException>(() => InferAtAsync(client, number));
+                var error = await Assert.ThrowsAsync<OrleansMlException>(() =>
+                    InferAtAsync(client, number)
+                );
                 Assert.Contains("'at': expected dates as microseconds", error.Message);
             }
         }
@@ -112,12 +166,15 @@ public sealed class EntranceTests(CasesSilo silo)
         await InferAtAsync(clients[1], 40 * TimeSpan.MicrosecondsPerDay);
         await PostAsync("predict", Body("\"1970-02-10 07:30\""));
 
-        static string Body(string at) => $$"""{"instances":[{"size":1,"at":{{at}},"city":"東京","note":"größe"}]}""";
+        static string Body(string at) =>
+            $$"""{"instances":[{"size":1,"at":{{at}},"city":"東京","note":"größe"}]}""";
 
         async Task InferAtAsync(IInferenceClient client, long at)
         {
             var request = await ToRequestAsync(client, [row]);
-            var inputs = request.Inputs.Select(input => input.Name == "at" ? TensorData.Int64("at", [at], input.Shape) : input);
+            var inputs = request.Inputs.Select(input =>
+                input.Name == "at" ? TensorData.Int64("at", [at], input.Shape) : input
+            );
             await client.InferAsync(Model, request with { Inputs = [.. inputs] }, null, Cancel);
         }
     }
@@ -169,16 +226,31 @@ public sealed class EntranceTests(CasesSilo silo)
     private async Task<double[]> ScoreFileAsync(string name, string content)
     {
         var output = silo.Scratch($"{Model}-scored.csv");
-        (await silo.Oml("predict", Model, "--file", await WriteAsync(name, content), "--output", output)).Done();
+        (
+            await silo.Oml(
+                "predict",
+                Model,
+                "--file",
+                await WriteAsync(name, content),
+                "--output",
+                output
+            )
+        ).Done();
         return ColumnFromEnd(await File.ReadAllLinesAsync(output, Cancel), "predicted_price");
     }
 
     // The import skips a line without any value, so the rows get numbers.
     private async Task<double[]> ScoreInJobAsync(Row[] rows, string dataset)
     {
-        var table = await WriteAsync("numbered.csv", Lines([$"id,{Header}", .. rows.Select((row, i) => $"{i},{row.ToCsv()}")]));
+        var table = await WriteAsync(
+            "numbered.csv",
+            Lines([$"id,{Header}", .. rows.Select((row, i) => $"{i},{row.ToCsv()}")])
+        );
         (await silo.Oml("dataset", "import", dataset, table)).Done();
-        var job = await WriteAsync("job.yaml", $"{{ model: {Model}, dataset: {dataset}, prefix: p_, output: {dataset}-scored }}");
+        var job = await WriteAsync(
+            "job.yaml",
+            $"{{ model: {Model}, dataset: {dataset}, prefix: p_, output: {dataset}-scored }}"
+        );
         (await silo.Oml("batch", job, "--follow")).Done();
 
         var output = silo.Scratch($"{dataset}.csv");
@@ -191,7 +263,12 @@ public sealed class EntranceTests(CasesSilo silo)
     {
         var names = lines[0].Split(',');
         var place = ^(names.Length - Array.IndexOf(names, name));
-        return [.. lines.Skip(1).Select(line => double.Parse(line.Split(',')[place], CultureInfo.InvariantCulture))];
+        return
+        [
+            .. lines
+                .Skip(1)
+                .Select(line => double.Parse(line.Split(',')[place], CultureInfo.InvariantCulture)),
+        ];
     }
 
     private static async Task<InferenceRequest> ToRequestAsync(IInferenceClient client, Row[] rows)
@@ -202,7 +279,11 @@ public sealed class EntranceTests(CasesSilo silo)
         {
             Inputs =
             [
-                TensorData.Float32("size", [.. rows.Select(row => (float)(row.Size ?? double.NaN))], shape),
+                TensorData.Float32(
+                    "size",
+                    [.. rows.Select(row => (float)(row.Size ?? double.NaN))],
+                    shape
+                ),
                 TensorData.Int64("at", [.. rows.Select(row => row.Microseconds)], shape),
                 TensorData.Text("city", [.. rows.Select(row => row.City ?? "")], shape),
                 TensorData.Text("note", [.. rows.Select(row => row.Note ?? "")], shape),
@@ -218,7 +299,11 @@ public sealed class EntranceTests(CasesSilo silo)
     )
     {
         using var content = new StringContent(body, Encoding.UTF8, type);
-        using var response = await silo.Http.PostAsync($"/api/v1/models/{Model}/{route}", content, Cancel);
+        using var response = await silo.Http.PostAsync(
+            $"/api/v1/models/{Model}/{route}",
+            content,
+            Cancel
+        );
         var text = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True(response.StatusCode == status, $"{response.StatusCode}: {text}");
         return text;
@@ -230,7 +315,11 @@ public sealed class EntranceTests(CasesSilo silo)
                 .Deserialize<JsonElement>(response)
                 .GetProperty("predictions")
                 .EnumerateArray()
-                .Select(row => (row.ValueKind is JsonValueKind.Object ? row.GetProperty("value") : row).GetDouble()),
+                .Select(row =>
+                    (
+                        row.ValueKind is JsonValueKind.Object ? row.GetProperty("value") : row
+                    ).GetDouble()
+                ),
         ];
 
     private static string Lines(string[] lines) => string.Join('\n', lines) + '\n';
@@ -245,10 +334,14 @@ public sealed class EntranceTests(CasesSilo silo)
     private sealed record Row(double? Size, DateTime? At, string? City, string? Note)
     {
         internal long Microseconds =>
-            At is { } at ? (at - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond : long.MinValue;
+            At is { } at
+                ? (at - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond
+                : long.MinValue;
 
         internal string ToCsv() =>
-            FormattableString.Invariant($"{Size},{At:yyyy-MM-dd HH:mm:ss},{Quote(City)},{Quote(Note)}");
+            FormattableString.Invariant(
+                $"{Size},{At:yyyy-MM-dd HH:mm:ss},{Quote(City)},{Quote(Note)}"
+            );
 
         private static string Quote(string? text) =>
             text is null ? "" : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

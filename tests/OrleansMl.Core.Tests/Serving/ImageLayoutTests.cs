@@ -21,7 +21,8 @@ public sealed class ImageLayoutTests
     [InlineData(new long[] { -1, -1, -1 }, "num_channels")]
     public void A_channels_first_input_gets_one_plane_per_channel(long[] shape, string firstName)
     {
-        var tensor = Inputs(shape, firstName).ToTensors([new ColumnBatch { Pixels = Pixels }], [1, 0])[0];
+        var tensor = Inputs(shape, firstName)
+            .ToTensors([new ColumnBatch { Pixels = Pixels }], [1, 0])[0];
 
         Assert.Equal([2, 3, 2, 4], tensor.Shape);
         Assert.Equal(
@@ -48,7 +49,9 @@ public sealed class ImageLayoutTests
     [InlineData(new long[] { 4, 2, 3 })]
     [InlineData(new long[] { 3, 4, 2 })]
     [InlineData(new long[] { -1, -1, -1 })]
-    public void A_shape_that_would_scramble_the_pixels_or_leaves_the_order_open_is_rejected(long[] shape)
+    public void A_shape_that_would_scramble_the_pixels_or_leaves_the_order_open_is_rejected(
+        long[] shape
+    )
     {
         var error = Assert.Throws<InvalidInputException>(() => Inputs(shape, ""));
 
@@ -64,7 +67,12 @@ public sealed class ImageLayoutTests
             Shape = [-1, .. shape],
             Dimensions = ["N", firstName, .. shape.Skip(1).Select(_ => "")],
         };
-        var column = new DatasetColumn { Name = "image", Kind = ColumnKind.Image, Shape = [2, 4, 3] };
+        var column = new DatasetColumn
+        {
+            Name = "image",
+            Kind = ColumnKind.Image,
+            Shape = [2, 4, 3],
+        };
         return DatasetInputs.Of(new ModelSignature { Inputs = [input], Outputs = [] }, [column]);
     }
 }

@@ -15,7 +15,12 @@ public sealed class EmptyRowTests : IDisposable
     [InlineData("t.csv", "a,b\nx,1\ny,2\nTotal,3\n,\n", "2 3", "line 4 is a totals row")]
     [InlineData("t.json", "[\n{\"a\":null},\n\n{\"a\":1},\n{}]", "2 4 5", null)]
     [InlineData("t.jsonl", "{\"a\":\"x\",\"b\":1}\n{}\n{\"a\":\"mean\",\"b\":1}", "1 2 3", null)]
-    public void A_scored_file_keeps_its_rows(string name, string content, string lines, string? note)
+    public void A_scored_file_keeps_its_rows(
+        string name,
+        string content,
+        string lines,
+        string? note
+    )
     {
         var request = new TableRequest
         {
@@ -41,7 +46,10 @@ public sealed class EmptyRowTests : IDisposable
     {
         var result = await _import.RunAsync(_import.File("t.csv", "a,b\n1,2\n,\n\n3,4\n,\n"));
 
-        Assert.Contains("2 rows have no values and were skipped, the first on line 3", result.Reading);
+        Assert.Contains(
+            "2 rows have no values and were skipped, the first on line 3",
+            result.Reading
+        );
     }
 
     public void Dispose() => _import.Dispose();

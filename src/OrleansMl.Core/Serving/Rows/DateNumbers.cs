@@ -38,7 +38,10 @@ public static class DateNumbers
 
             foreach (var tensor in tensors)
             {
-                if (tensor is not null && (tensor.Name == input.Name || tensor.Name == input.Column))
+                if (
+                    tensor is not null
+                    && (tensor.Name == input.Name || tensor.Name == input.Column)
+                )
                     Check(TensorWidening.Widen(tensor, "INT64"));
             }
         }

@@ -34,7 +34,9 @@ internal static class ImageLayouts
         for (var start = 0; start < images.Length; start += pixels * channels)
         for (var channel = 0; channel < channels; channel++)
         for (var pixel = 0; pixel < pixels; pixel++)
-            planes[start + (channel * pixels) + pixel] = images[start + (pixel * channels) + channel];
+            planes[start + (channel * pixels) + pixel] = images[
+                start + (pixel * channels) + channel
+            ];
         return planes;
     }
 

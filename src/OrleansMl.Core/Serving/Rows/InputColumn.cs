@@ -23,10 +23,10 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         ? Encoding.UTF8.GetBytes(value)
         : null;
 
-    private readonly (long[] Shape, bool IsChannelsFirst)? _image =
-        column is { Kind: ColumnKind.Image, Shape.Count: >= 2 }
-            ? ImageLayouts.Find(input.Signature, column.Shape)
-            : null;
+    private readonly (long[] Shape, bool IsChannelsFirst)? _image = column
+        is { Kind: ColumnKind.Image, Shape.Count: >= 2 }
+        ? ImageLayouts.Find(input.Signature, column.Shape)
+        : null;
 
     public DatasetColumn Column => column;
 

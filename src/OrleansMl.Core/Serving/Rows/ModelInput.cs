@@ -285,7 +285,11 @@ public sealed class ModelInput
 
             if (respelled is not null)
             {
-                TryWriteText(known, respelled.GetSpan(sizeof(uint) + known.Length), out var written);
+                TryWriteText(
+                    known,
+                    respelled.GetSpan(sizeof(uint) + known.Length),
+                    out var written
+                );
                 respelled.Advance(written);
             }
             at += sizeof(uint) + length;

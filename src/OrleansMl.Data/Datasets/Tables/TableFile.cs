@@ -100,7 +100,10 @@ internal sealed class TableFile : IDisposable
             !isBlankLine
             || (!_layout.HasRecords && (_layout.Foreign is not null || _layout.Names.Count == 1));
         if (mayBeRow)
-            SkippedRows = (SkippedRows.Count + 1, SkippedRows.Count == 0 ? Line : SkippedRows.FirstLine);
+            SkippedRows = (
+                SkippedRows.Count + 1,
+                SkippedRows.Count == 0 ? Line : SkippedRows.FirstLine
+            );
         return true;
     }
 
@@ -109,7 +112,16 @@ internal sealed class TableFile : IDisposable
     {
         _keepsTotals = true;
         var sums = TotalsRow.Find(
-            () => new TableFile(_file, _layout with { KeepsTotals = true, KeepsEmptyRows = false }, _options),
+            () =>
+                new TableFile(
+                    _file,
+                    _layout with
+                    {
+                        KeepsTotals = true,
+                        KeepsEmptyRows = false,
+                    },
+                    _options
+                ),
             _layout.Names.Count
         );
         if (sums == Line)

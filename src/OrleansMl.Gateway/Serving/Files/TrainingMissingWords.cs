@@ -67,7 +67,10 @@ internal sealed class TrainingMissingWords(
             : null;
         // A private dataset does not reveal its units, which is different from having none.
         var columns = dataset is { Policy: null } ? dataset.Schema : [];
-        return new TrainingImport(options, columns, [.. Describe(options)]) { IsVerbatim = dataset is { Form: null } };
+        return new TrainingImport(options, columns, [.. Describe(options)])
+        {
+            IsVerbatim = dataset is { Form: null },
+        };
     }
 
     private static IEnumerable<string> Describe(TableOptions? options) =>

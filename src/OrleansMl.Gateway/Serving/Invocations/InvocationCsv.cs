@@ -17,7 +17,9 @@ internal static class InvocationCsv
             throw new InvalidInputException("The body is empty: expected CSV with a header line.");
 
         if (blankLines > 0 && rows[0].Count == 1)
-            notes.Add($"skipped {Plurals.Count(blankLines, "blank line")}; write a missing value as \"\"");
+            notes.Add(
+                $"skipped {Plurals.Count(blankLines, "blank line")}; write a missing value as \"\""
+            );
 
         return new JsonObject
         {

@@ -3,7 +3,7 @@ from typing import Any, Literal
 
 import pandas as pd
 
-from .. import _predictions, _references
+from .. import _outcomes, _predictions, _references
 from .._bodies import given, json_body, listed
 from .._transport import api, new_id
 from ..errors import InvalidInputError
@@ -26,6 +26,7 @@ class ModelCalls(TaskCalls):
         *,
         errors: _predictions.OnError = "raise",
         request_key: str | None = None,
+        ids: bool = False,
     ) -> pd.DataFrame:
         """Returns a model's predictions, with the index of `rows`.
 
@@ -36,10 +37,32 @@ class ModelCalls(TaskCalls):
 
         A traffic policy chooses one version for all rows; calls with the same `request_key` stay on one version of a
         split or canary. The result's `attrs` hold the version in `model` and, if the policy counted the call, the
-        `prediction_id` with which to report its outcome.
+        `prediction_id` of its first request. With `ids=True`, every row gets the columns `prediction_id` and
+        `prediction_row`, which `report_outcomes` needs.
         """
         name, reference = _references.split(model_id(model))
-        return _predictions.predict(self._transport, name, reference, rows, errors, request_key)
+        return _predictions.predict(self._transport, name, reference, rows, errors, request_key, ids)
+
+    def report_outcomes(
+        self,
+        model: Model,
+        predictions: pd.DataFrame,
+        *,
+        label: "_outcomes.Column | None" = None,
+        actual: "_outcomes.Column | None" = None,
+        value: "_outcomes.Column | None" = None,
+    ) -> dict[str, int]:
+        """Reports what happened to rows from `predict(..., ids=True)`, or from the output of `oml predict --file`.
+
+        `label` is the true class and `actual` the true number, for quality monitoring. `value` is the reward for
+        traffic experiments, where higher is better. Each is a column's name, a Series that is aligned by its index,
+        or a sequence with one element per row. Reporting a row again has no effect.
+
+        Returns the number of outcomes that were `joined` with their predictions, `counted` in an experiment,
+        `repeated`, `unknown` or `late`, and of the rows that were `skipped` for lack of an ID or an outcome.
+        """
+        name, _ = _references.split(model_id(model))
+        return _outcomes.report(self._transport, name, predictions, given(label=label, actual=actual, value=value))
 
     def get_model(self, model: Model) -> ModelVersion:
         """Returns a version. A name alone means the champion, or the newest version if there is none."""

@@ -1,0 +1,95 @@
+"""Reports the outcomes of predictions."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any, TypeAlias
+
+import numpy as np
+import numpy.typing as npt
+import pandas as pd
+
+from ._bodies import json_body, plain_time
+from ._predictions import ID_COLUMNS
+from ._transport import Json, Transport, api
+from ._warnings import warn
+from .errors import DataWarning, InvalidInputError
+
+Column: TypeAlias = "str | pd.Series[Any] | npt.NDArray[Any] | Sequence[Any]"
+
+_PER_REQUEST = 1_000
+_NOT_RECORDED = {
+    "skipped": "{} row(s) have no prediction ID or no outcome",
+    "unknown": "{} outcome(s) have the wrong type or match no stored prediction",
+    "late": "{} outcome(s) arrived after the feedback window",
+}
+
+
+def report(transport: Transport, name: str, predictions: pd.DataFrame, fields: Mapping[str, Column]) -> dict[str, int]:
+    outcomes = _outcomes_of(predictions, fields)
+    totals = dict.fromkeys(["joined", "counted", "repeated", "unknown", "late"], 0)
+    totals["skipped"] = len(predictions) - len(outcomes)
+
+    ignores_truth = False
+    for start in range(0, len(outcomes), _PER_REQUEST):
+        chunk = outcomes[start : start + _PER_REQUEST]
+        result = transport.send("POST", api("models", name, "feedback"), json_body({"outcomes": chunk}))
+        quality = result.get("quality") or {}
+        for key in ("joined", "counted", "unknown", "late"):
+            totals[key] += result.get(key, 0) + quality.get(key, 0)
+        # An outcome with both a value and a ground truth is repeated in both counts.
+        totals["repeated"] += max(result.get("repeated", 0), quality.get("repeated", 0))
+        ignores_truth |= not quality and not result.get("late") and any({"label", "actual"} & set(o) for o in chunk)
+
+    problems = [text.format(f"{totals[key]:,}") for key, text in _NOT_RECORDED.items() if totals[key]]
+    if ignores_truth:
+        problems.append("the ground truth was ignored, because the serving policy has no watch.quality section")
+    if problems:
+        warn(f"Not everything was recorded: {'; '.join(problems)}.", DataWarning)
+    return totals
+
+
+def _outcomes_of(predictions: pd.DataFrame, fields: Mapping[str, Column]) -> list[Json]:
+    if not isinstance(predictions, pd.DataFrame) or not set(ID_COLUMNS) <= set(predictions.columns):
+        raise InvalidInputError(
+            f"predictions: expected a DataFrame with the columns {ID_COLUMNS}. Call predict with ids=True."
+        )
+    if not fields or {"label", "actual"} <= set(fields):
+        raise InvalidInputError("Expected label (the true class) or actual (the true number), a value, or both.")
+
+    columns = {field: _values_of(field, column, predictions) for field, column in fields.items()}
+    outcomes = []
+    for i, (prediction, row) in enumerate(zip(*(predictions[name] for name in ID_COLUMNS), strict=True)):
+        known = {field: values[i] for field, values in columns.items() if values[i] is not None}
+        if known and not pd.isna(prediction):
+            # A prediction ID covers many rows, and values are deduplicated by `id`, whose default is that ID.
+            key = {"id": f"{prediction}/{int(row)}"} if row else {}
+            outcomes.append({"prediction": prediction, "row": int(row)} | key | known)
+    return outcomes
+
+
+def _values_of(field: str, column: Column, predictions: pd.DataFrame) -> list[Any]:
+    if isinstance(column, str):
+        if column not in predictions.columns:
+            raise InvalidInputError(f"{field}: the predictions have no column {column!r}.")
+        column = predictions[column]
+    if isinstance(column, pd.Series) and not column.index.equals(predictions.index):
+        if not (column.index.is_unique and predictions.index.is_unique):
+            raise InvalidInputError(f"{field}: a repeated index cannot be aligned. Pass an array instead.")
+        column = column.astype(object).reindex(predictions.index)
+    if np.ndim(column) != 1 or len(column) != len(predictions):
+        raise InvalidInputError(f"{field}: expected {len(predictions):,} values, got the shape {np.shape(column)}.")
+
+    return [
+        None if pd.isna(value) else _label(value) if field == "label" else _number(field, value) for value in column
+    ]
+
+
+def _label(value: Any) -> str:
+    if isinstance(value, bool | np.bool_):
+        return str(value).lower()
+    return str(plain_time(value) if isinstance(value, pd.Timestamp | np.datetime64) else value)
+
+
+def _number(field: str, value: Any) -> float:
+    if not isinstance(value, int | float | np.number | np.bool_) or not np.isfinite(value):
+        raise InvalidInputError(f"{field}: expected finite numbers, got {value!r}.")
+    return float(value)
