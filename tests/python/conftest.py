@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 from silos import ROOT, Silo
 
+pytest_plugins = ["time_limit"]
+
 PACKAGE = str(ROOT / "src/python")
 
 # Set before any test imports MLflow or a training library. Child processes inherit them.
