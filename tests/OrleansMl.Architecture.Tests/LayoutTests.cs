@@ -132,4 +132,21 @@ public sealed partial class LayoutTests
 
     [GeneratedRegex(@"///.*\bFollows\b\s*(///\s*)?(""[^""]+""\s*(///\s*)?\(https://|docs/)")]
     private static partial Regex FollowedPage();
+
+    [Fact]
+    public void No_task_is_raced_against_a_delay()
+    {
+        // A cancelled delay wins at once, so a loop around the race spins. TimedWait throws instead.
+        var racing = SourceTree
+            .Files("*.cs")
+            .Where(path =>
+                path.StartsWith("src", StringComparison.Ordinal)
+                && DelayRace().IsMatch(File.ReadAllText(Path.Combine(SourceTree.Root, path)))
+            );
+
+        Assert.Empty(racing);
+    }
+
+    [GeneratedRegex(@"Task\.WhenAny\([^;]*Task\.Delay\(", RegexOptions.None, 5_000)]
+    private static partial Regex DelayRace();
 }

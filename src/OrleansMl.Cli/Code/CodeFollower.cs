@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Code;
 
@@ -111,10 +112,13 @@ internal static class CodeFollower
             if (
                 !session.Json
                 && DescribeWait(task) is { } reason
-                && await Task.WhenAny(
+                // The enumerator ends this wait on cancellation. It cannot be disposed while it is moving.
+                && !await TimedWait.ForAsync(
                     next,
-                    Task.Delay(NoticeDelay, session.Environment.TimeProvider, stop)
-                ) != next
+                    NoticeDelay,
+                    session.Environment.TimeProvider,
+                    CancellationToken.None
+                )
                 && !stop.IsCancellationRequested
             )
                 session.Note($"Task {id} is waiting. {reason}");

@@ -30,21 +30,6 @@ public sealed class EventSignals
             Raise(topic);
     }
 
-    /// <summary>Waits for a signal that was taken before, at most so long.</summary>
-    public static async Task WaitAsync(
-        Task signal,
-        TimeSpan atMost,
-        TimeProvider time,
-        CancellationToken cancellationToken
-    )
-    {
-        ArgumentNullException.ThrowIfNull(signal);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAny(signal, Task.Delay(atMost, time, stop.Token));
-        await stop.CancelAsync();
-        cancellationToken.ThrowIfCancellationRequested();
-    }
-
     private static TaskCompletionSource Create() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

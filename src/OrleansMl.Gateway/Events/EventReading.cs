@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
@@ -174,7 +175,7 @@ internal sealed class EventReading(
             var left = wait - time.GetElapsedTime(started);
             if (isEnough(seen) || left <= TimeSpan.Zero)
                 return seen;
-            await EventSignals.WaitAsync(
+            await TimedWait.ForAsync(
                 signal,
                 left < LookAgain ? left : LookAgain,
                 time,

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Gateway.Operations;
 
@@ -34,7 +35,10 @@ internal sealed class EventStream(
         var more = source.WaitToReadAsync(cancellationToken).AsTask();
         while (true)
         {
-            if (!more.IsCompleted && !await CameInTimeAsync(more, cancellationToken))
+            if (
+                !more.IsCompleted
+                && !await TimedWait.ForAsync(more, heartbeat, time, cancellationToken)
+            )
             {
                 await WriteAsync(HeartbeatLine, cancellationToken);
                 continue;
@@ -78,16 +82,6 @@ internal sealed class EventStream(
     }
 
     public void Dispose() => onClosed();
-
-    private async Task<bool> CameInTimeAsync(Task more, CancellationToken cancellationToken)
-    {
-        using var quiet = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var silence = Task.Delay(heartbeat, time, quiet.Token);
-        var first = await Task.WhenAny(more, silence);
-        await quiet.CancelAsync();
-        cancellationToken.ThrowIfCancellationRequested();
-        return first == more;
-    }
 
     private async Task WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {

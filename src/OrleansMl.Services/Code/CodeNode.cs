@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Code.Processes;
 
 namespace OrleansMl.Services.Code;
@@ -147,8 +148,11 @@ internal sealed class CodeNode(
                 .Select(worker => worker.Process.Exited)
                 .Where(exited => !exited.IsCompleted)
                 .ToList();
+            // Cancellation is handled below, because the workers must be terminated first.
             if (running.Count > 0 && FindFailure() is null)
-                await Task.WhenAny([.. running, Task.Delay(CheckPeriod, time, stop)]);
+                await (
+                    (Task)TimedWait.ForAnyAsync(running, CheckPeriod, time, stop)
+                ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             if (_workers.All(worker => ExitOf(worker) is { ExitCode: 0 }))
                 return new CodeExit { ExitCode = 0 };

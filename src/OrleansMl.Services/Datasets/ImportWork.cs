@@ -330,7 +330,7 @@ public sealed class ImportWork(
                         }
                     );
                 }
-                await Task.WhenAny(import, Task.Delay(ReportPeriod, time, stop));
+                await TimedWait.ForAsync(import, ReportPeriod, time, stop);
             } while (!hasEnded);
         }
         finally

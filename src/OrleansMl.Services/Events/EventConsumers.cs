@@ -5,6 +5,7 @@ using Orleans.Runtime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Events;
@@ -57,7 +58,7 @@ internal sealed partial class EventConsumers : BackgroundService
             {
                 var signal = _services.Signals.NextAsync(EventSignals.Groups);
                 await RefreshAsync(stoppingToken);
-                await EventSignals.WaitAsync(
+                await TimedWait.ForAsync(
                     signal,
                     _services.Options.RenewPeriod,
                     _services.Time,

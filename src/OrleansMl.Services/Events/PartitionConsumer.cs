@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Events;
@@ -31,7 +32,7 @@ internal sealed partial class PartitionConsumer(
             try
             {
                 if (!await StepAsync(cancellationToken))
-                    await EventSignals.WaitAsync(
+                    await TimedWait.ForAsync(
                         signal,
                         services.Options.PollPeriod,
                         services.Time,

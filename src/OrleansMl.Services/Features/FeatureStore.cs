@@ -176,7 +176,8 @@ public sealed partial class FeatureStore(
                 if (stop.IsCancellationRequested)
                     break;
                 LogBehind(error, _current!.Number);
-                await Task.WhenAny(Task.Delay(Pause, time, stop));
+                await Task.Delay(Pause, time, stop)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         foreach (var view in _current!.Views)

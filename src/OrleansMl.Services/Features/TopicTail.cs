@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Features.Topics;
 
@@ -115,7 +116,7 @@ internal sealed partial class TopicTail : IDisposable
                 }
                 var signal = _signals.NextAsync(_topic);
                 if (!await ReadAsync(stop))
-                    await EventSignals.WaitAsync(signal, LookAgain, _time, stop);
+                    await TimedWait.ForAsync(signal, LookAgain, _time, stop);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
@@ -124,7 +125,8 @@ internal sealed partial class TopicTail : IDisposable
             catch (Exception error)
             {
                 LogAway(error, _topic);
-                await Task.WhenAny(Task.Delay(LookAgain, _time, stop));
+                await Task.Delay(LookAgain, _time, stop)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         _rows.Dispose();

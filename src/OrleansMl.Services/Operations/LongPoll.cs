@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Services.Operations;
 
@@ -53,11 +54,12 @@ internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifet
     {
         if (IsOver)
         {
-            await Task.WhenAny(
+            await TimedWait.ForAsync(
                 change,
-                Task.Delay(limit < Parting ? limit : Parting, time, cancellationToken)
+                limit < Parting ? limit : Parting,
+                time,
+                cancellationToken
             );
-            cancellationToken.ThrowIfCancellationRequested();
             return change.IsCompletedSuccessfully;
         }
         using var over = CancellationTokenSource.CreateLinkedTokenSource(

@@ -140,14 +140,13 @@ internal sealed partial class AttemptSession
                         _last = message;
                         if (!willExit)
                             return;
-                        await Task.WhenAny(
-                            process.Exited,
-                            Task.Delay(
+                        await process
+                            .Exited.WaitAsync(
                                 TimeSpan.FromSeconds(_options.StopTimeoutSeconds),
                                 services.Time,
                                 done.Token
                             )
-                        );
+                            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                         return;
                     default:
                         throw new WorkerProtocolException(

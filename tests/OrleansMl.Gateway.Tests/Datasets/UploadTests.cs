@@ -294,6 +294,9 @@ public sealed class UploadTests(GatewayCluster cluster)
             }
             finally
             {
+                // The importer needs further turns on the grain's scheduler, which a loop that spins would never grant.
+                for (var turn = 0; turn < 100; turn++)
+                    await Task.Yield();
                 stopped.SetResult();
             }
         };

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
 using OrleansMl.Services.Events;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;
@@ -203,7 +204,7 @@ public sealed class PartitionConsumerTests : IAsyncLifetime
         for (var position = 0L; position < 5; position++)
         {
             while ((await Groups.FetchAsync(lease, 1, Token)).Events.Count == 0)
-                await EventSignals.WaitAsync(
+                await TimedWait.ForAsync(
                     _storage.GetRequiredService<EventSignals>().NextAsync("out"),
                     TimeSpan.FromMilliseconds(20),
                     TimeProvider.System,

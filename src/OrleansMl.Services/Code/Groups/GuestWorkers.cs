@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -42,10 +43,11 @@ internal sealed class GuestWorkers(
             return null;
 
         guest.FollowedAt = time.GetTimestamp();
-        await Task.WhenAny(
-            guest.Log.WaitAsync(offset),
-            guest.End.Task,
-            Task.Delay(PollPeriod, time, cancellationToken)
+        await TimedWait.ForAnyAsync(
+            [guest.Log.WaitAsync(offset), guest.End.Task],
+            PollPeriod,
+            time,
+            cancellationToken
         );
 
         var end = guest.End.Task.IsCompleted ? await guest.End.Task : null;
@@ -140,7 +142,7 @@ internal sealed class GuestWorkers(
     {
         var done = Task.WhenAny(guest.StopRequest.Task, guest.End.Task);
         while (!done.IsCompleted && time.GetElapsedTime(guest.FollowedAt) < MaxSilence)
-            await Task.WhenAny(done, Task.Delay(PollPeriod, time, stop.Token));
+            await TimedWait.ForAsync(done, PollPeriod, time, stop.Token);
         await stop.CancelAsync();
     }
 
