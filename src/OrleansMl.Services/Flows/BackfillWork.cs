@@ -57,7 +57,7 @@ public sealed class BackfillWork(IGrainFactory grains, TimeProvider time)
                     async () =>
                         await run.GetAsync(cancel) is var found
                         && found is { Phase: WorkPhase.Failed }
-                            ? await run.ResumeAsync(cancel)
+                            ? await AwaitedWork.StartAsync(run.ResumeAsync, cancel)
                             : found,
                     time,
                     cancel

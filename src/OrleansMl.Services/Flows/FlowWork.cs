@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 
@@ -45,6 +46,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
         using var stepCancellation = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var concurrency = new SemaphoreSlim(plan.Document.Parallel);
         var updates = Channel.CreateUnbounded<FlowStep>();
+        List<Task> branches = [];
         var (running, checkpointedAt) = (0, time.GetTimestamp());
         try
         {
@@ -54,7 +56,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 {
                     running++;
                     course.Start(CreateRunningStep(work.Id, due, due.Tries));
-                    _ = Task.Run(
+                    var branch = Task.Run(
                         async () =>
                         {
                             try
@@ -77,6 +79,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                         },
                         CancellationToken.None
                     );
+                    branches.Add(branch);
                 }
 
                 if (running == 0)
@@ -87,8 +90,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
                 var remaining = period - time.GetElapsedTime(checkpointedAt);
                 if (
                     remaining <= TimeSpan.Zero
-                    || await Task.WhenAny(nextUpdate, Task.Delay(remaining, time, stop))
-                        != nextUpdate
+                    || !await TimedWait.ForAsync(nextUpdate, remaining, time, stop)
                 )
                 {
                     await work.ReportAsync(GetProgress(course), course.Run);
@@ -109,6 +111,7 @@ public sealed class FlowWork(IGrainFactory grains, FlowSteps steps, TimeProvider
             // Steps keep running when a silo hands the run over. They are only cancelled if the run itself was cancelled.
             if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
             {
+                await AwaitedWork.JoinAsync(branches);
                 ApplyUpdates(updates.Reader, course);
                 await CancelRunAsync(work, plan, course);
             }

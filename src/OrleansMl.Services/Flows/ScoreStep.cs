@@ -46,7 +46,10 @@ public sealed class ScoreStep(
         projects.Require(id, ResourceUses.Of(request));
         var spec =
             known?.Spec ?? await planner.PlanAsync(grains, request, known, by, cancellationToken);
-        return await job.SubmitAsync(spec, cancellationToken);
+        return await AwaitedWork.StartAsync(
+            token => job.SubmitAsync(spec, token),
+            cancellationToken
+        );
     }
 
     /// <inheritdoc/>

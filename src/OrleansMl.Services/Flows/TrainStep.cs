@@ -57,12 +57,7 @@ public sealed class TrainStep(
             time,
             stop
         );
-        // It was cancelled with the flow's run, which goes on now.
-        if (submitted.Phase is TrainingRunPhase.Cancelled)
-            submitted = await grains
-                .GetGrain<ITrainingRunGrain>($"{submitted.Id}")
-                .ResumeAsync(stop);
-        var run = await AwaitedWork.WaitForEndAsync(grains, submitted, upgrade, time, stop);
+        var run = await AwaitedWork.FinishAsync(grains, submitted, upgrade, time, stop);
         if (run is not { Phase: TrainingRunPhase.Succeeded })
             throw new InvalidInputException(run?.Error ?? "the training run was cancelled");
         var judged = run.Evaluations.FirstOrDefault(e => e.Split == "test") ?? run.Evaluations[^1];
@@ -89,12 +84,8 @@ public sealed class TrainStep(
     public override string GetExecutionId(string id) => $"run/{id}";
 
     /// <inheritdoc/>
-    public override async Task CancelAsync(string id)
-    {
-        var run = grains.GetGrain<ITrainingRunGrain>(id);
-        if (await run.GetAsync(CancellationToken.None) is { Phase: < TrainingRunPhase.Succeeded })
-            await run.CancelAsync(CancellationToken.None);
-    }
+    public override Task CancelAsync(string id) =>
+        AwaitedWork.CancelAsync(grains.GetGrain<ITrainingRunGrain>(id), time);
 
     private static Dictionary<string, int>? CountWarnings(
         IReadOnlyList<TrainingWarning>? warnings

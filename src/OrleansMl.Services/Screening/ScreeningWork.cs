@@ -170,7 +170,7 @@ public sealed class ScreeningWork(
                 await GrainRetry.CallAsync(() => child.GetAsync(stop), time, stop) is
                 { Phase: WorkPhase.Failed }
             )
-                await child.ResumeAsync(stop);
+                await AwaitedWork.StartAsync(child.ResumeAsync, stop);
 
             var done = await AwaitedWork.DoAsync(child, spec, report, time, stop);
             return done.Phase is WorkPhase.Succeeded

@@ -75,6 +75,10 @@ public sealed class SearchFinalizer(
         NamedSpace SpaceOf(SearchTrial trial) => spaces.Single(space => space.Name == trial.Space);
     }
 
+    /// <summary>Cancels the training of a search's final model, if it has begun.</summary>
+    internal Task CancelAsync(string search) =>
+        AwaitedWork.CancelAsync(grains.GetGrain<ITrainingRunGrain>(RunOf(search)), time);
+
     /// <summary>Trains by the chosen configuration; the same run, whoever goes on.</summary>
     internal async Task<SearchState> TrainAsync(
         string search,
@@ -82,7 +86,7 @@ public sealed class SearchFinalizer(
         CancellationToken cancellationToken
     )
     {
-        var id = $"{search}-best";
+        var id = RunOf(search);
         var submitted = await GrainRetry.CallAsync(
             () =>
                 submission.SubmitAsync(
@@ -97,7 +101,7 @@ public sealed class SearchFinalizer(
             time,
             cancellationToken
         );
-        var run = await AwaitedWork.WaitForEndAsync(
+        var run = await AwaitedWork.FinishAsync(
             grains,
             submitted,
             upgrade,
@@ -162,4 +166,6 @@ public sealed class SearchFinalizer(
             ? SearchFolds.Write(folds with { Tried = Math.Min(FinalPeriods, folds.Folds) })
             : null;
     }
+
+    private static string RunOf(string search) => $"{search}-best";
 }

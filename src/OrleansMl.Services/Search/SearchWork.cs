@@ -128,13 +128,14 @@ public sealed partial class SearchWork(
                 var remaining = state.Trials.Any(trial => trial.Folds > 0)
                     ? document.Budget - Elapsed() - reserved
                     : document.Budget + FirstTrialGrace - Elapsed();
-                var next = await Task.WhenAny([
-                    .. running.Values,
-                    Task.Delay(ClampWait(remaining), time, trialCancellation.Token),
-                ]);
+                var next = await TimedWait.ForAnyAsync(
+                    running.Values,
+                    ClampWait(remaining),
+                    time,
+                    stop
+                );
                 if (next is not Task<SearchTrial> finished)
                 {
-                    stop.ThrowIfCancellationRequested();
                     if (remaining > MaxWait)
                         continue;
                     break;
@@ -153,8 +154,7 @@ public sealed partial class SearchWork(
                     state,
                     await trials.ReadPartialAsync(state.Trials[number - 1], stop)
                 );
-            await trialCancellation.CancelAsync();
-            await trials.CancelAsync(running.Keys);
+            await CancelTrialsAsync();
 
             if (state.Configuration.Length == 0)
             {
@@ -194,11 +194,18 @@ public sealed partial class SearchWork(
         {
             // After a drain or a lost lease, the next attempt may already be waiting for these trials.
             if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
-                await trials.CancelAsync(running.Keys);
+                await Task.WhenAll(CancelTrialsAsync(), end.CancelAsync(work.Id));
             throw;
         }
 
         TimeSpan Elapsed() => TimeSpan.FromSeconds(earlierSeconds) + time.GetElapsedTime(startedAt);
+
+        async Task CancelTrialsAsync()
+        {
+            await trialCancellation.CancelAsync();
+            await AwaitedWork.JoinAsync(running.Values);
+            await trials.CancelAsync(running.Keys);
+        }
 
         void Start(SearchTrial trial, SearchState current) =>
             running.Add(

@@ -18,6 +18,7 @@ using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
+using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Training;
 
@@ -128,13 +129,14 @@ public sealed class RunSubmission(
 
         await storage.RequireFreeSpaceAsync(config.Model, cancellationToken);
         var warnings = await GetCapacityWarningsAsync(cancellationToken);
-        var run = await grain.SubmitAsync(
-            spec with
-            {
-                SubmittedBy = by,
-                Priority = options.Priority,
-                ChecksSanity = options.Sanity,
-            },
+        spec = spec with
+        {
+            SubmittedBy = by,
+            Priority = options.Priority,
+            ChecksSanity = options.Sanity,
+        };
+        var run = await AwaitedWork.StartAsync(
+            token => grain.SubmitAsync(spec, token),
             cancellationToken
         );
         // A run only stores its notes after training, but the submitter needs them now.

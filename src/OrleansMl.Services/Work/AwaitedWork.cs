@@ -27,17 +27,16 @@ public static class AwaitedWork
     )
     {
         ArgumentNullException.ThrowIfNull(work);
-        var snapshot = await AskAsync(() => work.SubmitAsync(spec, cancellationToken));
+        var snapshot = await AskAsync(SubmitAsync);
         // A resumed parent finds its child cancelled, or about to be.
         if (
             (snapshot.CancelRequested || snapshot.Phase is WorkPhase.Cancelled)
             && await EndAsync() is { Phase: WorkPhase.Cancelled }
         )
             snapshot = await AskAsync(async () =>
-                await work.SubmitAsync(spec, cancellationToken)
-                    is { Phase: not WorkPhase.Cancelled } resumed
+                await SubmitAsync() is { Phase: not WorkPhase.Cancelled } resumed
                     ? resumed
-                    : await work.ResumeAsync(cancellationToken)
+                    : await StartAsync(work.ResumeAsync, cancellationToken)
             );
         return await EndAsync();
 
@@ -52,15 +51,56 @@ public static class AwaitedWork
                         if (seen.Progress is { } progress)
                             await report(progress);
                         return await work.WaitAsync(seen.Revision, cancellationToken)
-                            ?? await work.SubmitAsync(spec, cancellationToken);
+                            ?? await SubmitAsync();
                     },
                     time,
                     cancellationToken
                 )
             )!;
 
+        Task<WorkSnapshot> SubmitAsync() =>
+            StartAsync(token => work.SubmitAsync(spec, token), cancellationToken);
+
         Task<WorkSnapshot> AskAsync(Func<Task<WorkSnapshot>> call) =>
             GrainRetry.CallAsync(call, time, cancellationToken);
+    }
+
+    /// <summary>
+    /// Submits or resumes a task. Once the call has begun, it is not abandoned: the task could otherwise start after its cancelled
+    /// parent has looked for children to cancel.
+    /// </summary>
+    public static Task<T> StartAsync<T>(
+        Func<CancellationToken, Task<T>> start,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(start);
+        cancellationToken.ThrowIfCancellationRequested();
+        return start(CancellationToken.None);
+    }
+
+    /// <summary>Returns a submitted training run once it has ended. A run that was cancelled with its parent is resumed with it.</summary>
+    public static async Task<TrainingRunSnapshot?> FinishAsync(
+        IGrainFactory grains,
+        TrainingRunSnapshot submitted,
+        IClusterUpgrade upgrade,
+        TimeProvider time,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        ArgumentNullException.ThrowIfNull(submitted);
+        var wasCancelled =
+            submitted.CancelRequested || submitted.Phase is TrainingRunPhase.Cancelled;
+        var ended = await WaitForEndAsync(grains, submitted, upgrade, time, cancellationToken);
+        if (!wasCancelled || ended is not { Phase: TrainingRunPhase.Cancelled })
+            return ended;
+
+        var resumed = await StartAsync(
+            grains.GetGrain<ITrainingRunGrain>(submitted.Id.Value).ResumeAsync,
+            cancellationToken
+        );
+        return await WaitForEndAsync(grains, resumed, upgrade, time, cancellationToken);
     }
 
     /// <summary>Returns a scoring job once it has ended, or null if it no longer exists.</summary>
@@ -136,6 +176,25 @@ public static class AwaitedWork
             CancellationToken.None
         );
     }
+
+    /// <summary>Cancels a training run, if it exists and has not ended.</summary>
+    public static Task CancelAsync(ITrainingRunGrain run, TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        return GrainRetry.CallAsync(
+            async () =>
+                await run.GetAsync(CancellationToken.None)
+                    is { Phase: < TrainingRunPhase.Succeeded }
+                    ? await run.CancelAsync(CancellationToken.None)
+                    : null,
+            time,
+            CancellationToken.None
+        );
+    }
+
+    /// <summary>Waits until the cancelled branches of a parent have returned, so that none starts a child after the children are cancelled.</summary>
+    public static async Task JoinAsync(IEnumerable<Task> branches) =>
+        await Task.WhenAll(branches).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static async Task<T?> WaitForEndAsync<T>(
         T? task,

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code.Search;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
@@ -77,8 +78,7 @@ public sealed class CodeSearchWork(
                 if (trials.Running.Count == 0)
                     break;
 
-                await Task.WhenAny([.. trials.Running, Task.Delay(CheckPeriod, time, stop)]);
-                stop.ThrowIfCancellationRequested();
+                await TimedWait.ForAnyAsync(trials.Running, CheckPeriod, time, stop);
                 foreach (var trial in Running(state))
                 {
                     if (await trials.CheckAsync(trial, stop) is { } ended)
@@ -91,6 +91,9 @@ public sealed class CodeSearchWork(
         }
         catch (Exception error)
         {
+            await waiting.CancelAsync();
+            await AwaitedWork.JoinAsync(trials.Running);
+
             // After a drain or a lost lease, the next attempt waits for the same trials.
             if (
                 WorkError.IsFinal(error)
