@@ -91,4 +91,11 @@ public sealed record DatasetManifest
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyPolicy? Policy { get; init; }
+
+    /// <summary>
+    /// For a private dataset, the split method if differential privacy does not cover it, such as <c>split by time</c>; otherwise null.
+    /// The <see cref="Splits"/> of a private dataset omit the columns and boundaries that would show the method.
+    /// </summary>
+    [Id(61)]
+    public string? UncoveredSplit { get; init; }
 }

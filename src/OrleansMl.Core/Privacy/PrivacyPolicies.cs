@@ -111,6 +111,23 @@ public static class PrivacyPolicies
             Rows = policy.Rows ?? 0,
             Bytes = 0,
             Policy = policy,
+            UncoveredSplit = FindUncoveredSplit(manifest),
         };
+    }
+
+    /// <summary>Names a version's split method if one added row can move other rows into or out of the training split; otherwise null.</summary>
+    public static string? FindUncoveredSplit(DatasetManifest manifest)
+    {
+        ArgumentNullException.ThrowIfNull(manifest);
+        return manifest.UncoveredSplit
+            ?? manifest.Splits switch
+            {
+                { Kind: SplitKind.Given } or { Validation: 0, Test: 0 } => null,
+                { Time: not null } => "split by time",
+                { Group: not null } => "split by group",
+                { StratifyBy: not null } => "stratified split",
+                { Kind: SplitKind.Random } => "random split",
+                _ => null,
+            };
     }
 }

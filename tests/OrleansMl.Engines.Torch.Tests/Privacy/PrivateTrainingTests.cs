@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Privacy;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
@@ -167,6 +168,42 @@ public sealed class PrivateTrainingTests : IDisposable
 
         Assert.Contains("of 'x', 'city', 'label',", plan.Privacy!.Guarantee.NotCovered[0]);
         Assert.True(Assert.IsType<TextTransform>(plan.Model.Inputs[2].Transform).AllowsMissing);
+    }
+
+    [Theory]
+    [InlineData("""{}""", null)]
+    [InlineData("""{"kind":"given","time":"x"}""", null)]
+    [InlineData("""{"kind":"random","validation":0,"test":0}""", null)]
+    [InlineData("""{"kind":"random"}""", "random split")]
+    [InlineData("""{"stratifyBy":"city"}""", "stratified split")]
+    [InlineData("""{"time":"x"}""", "split by time")]
+    [InlineData("""{"group":"city"}""", "split by group")]
+    public void The_note_names_a_split_method_that_the_guarantee_does_not_cover(
+        string splits,
+        string? method
+    )
+    {
+        var dataset = Rows(_ => "low").Manifest with
+        {
+            Splits = System.Text.Json.JsonSerializer.Deserialize<SplitPolicy>(
+                splits,
+                ContractsJson.Options
+            )!,
+        };
+        var view = PrivacyPolicies.ToPublicView(
+            dataset,
+            new PrivacyPolicy { Epsilon = 10, Rows = 1_000 }
+        );
+
+        var note = TrainingPlanner
+            .Plan(Config, dataset)
+            .Notes.Single(text => text.StartsWith("Not covered", StringComparison.Ordinal));
+
+        Assert.Equal(
+            method is not null,
+            note.Contains($"the dataset's {method}", StringComparison.Ordinal)
+        );
+        Assert.Equal(method, PrivacyPolicies.FindUncoveredSplit(view));
     }
 
     private static MemoryDataset Rows(Func<int, string> label) =>

@@ -148,6 +148,8 @@ internal static class PrivacyPlanner
     {
         if (config.StartFrom is { } start)
             yield return $"the training of {start.Model}, from which this model starts";
+        if (PrivacyPolicies.FindUncoveredSplit(dataset) is { } split)
+            yield return $"the dataset's {split}, in which one added row can change several training rows (import the dataset with the default split by hash)";
         if (dataset.Policy is not null)
         {
             yield return "the dataset's schema and declared row count, which are public";
