@@ -36,4 +36,11 @@ public sealed record VersionProposal
     /// <summary>When the decision was made.</summary>
     [Id(7)]
     public DateTimeOffset? DecidedAt { get; init; }
+
+    /// <summary>
+    /// The identities of the callers who caused the proposal, for example by starting a flow or a training run. Like the proposer, they
+    /// cannot approve it. An identity is a caller's name, or a user's ID at the identity provider.
+    /// </summary>
+    [Id(8)]
+    public IReadOnlyList<string>? Initiators { get; init; }
 }

@@ -23,11 +23,17 @@ public sealed record TaskOwner(
     public static TaskOwner Local { get; } =
         Of(new AccessGrant("local", RolePermissions.All, ModelPatterns.Any), apiKey: null);
 
+    /// <inheritdoc cref="AccessGrant.OtherIdentities"/>
+    public IReadOnlyList<string>? OtherIdentities { get; init; }
+
     /// <summary>Describes an authenticated caller.</summary>
     public static TaskOwner Of(AccessGrant grant, string? apiKey)
     {
         ArgumentNullException.ThrowIfNull(grant);
-        return new(grant.Name, grant.Unqualified, grant.Projects, grant.Models.Patterns, apiKey);
+        return new(grant.Name, grant.Unqualified, grant.Projects, grant.Models.Patterns, apiKey)
+        {
+            OtherIdentities = grant.OtherIdentities,
+        };
     }
 
     /// <summary>Reads what <see cref="ToJson"/> wrote.</summary>
@@ -38,7 +44,11 @@ public sealed record TaskOwner(
     public string ToJson() => JsonSerializer.Serialize(this, ContractsJson.Options);
 
     /// <summary>Returns the owner's own permissions.</summary>
-    public AccessGrant ToGrant() => new(Name, Permissions, new ModelPatterns(Models), Projects);
+    public AccessGrant ToGrant() =>
+        new(Name, Permissions, new ModelPatterns(Models), Projects)
+        {
+            OtherIdentities = OtherIdentities,
+        };
 
     /// <summary>
     /// Returns the permissions of the owner's code: the owner's in the task's project, except those with which code could outlive its
@@ -49,13 +59,16 @@ public sealed record TaskOwner(
         var permissions = ToGrant().In(project) & ~(Permission.Administer | Permission.RunCode);
         var models = new ModelPatterns(Models);
         return project == ProjectSnapshot.DefaultName
-            ? new AccessGrant(Name, permissions, models)
+            ? new AccessGrant(Name, permissions, models) { OtherIdentities = OtherIdentities }
             : new AccessGrant(
                 Name,
                 Permission.None,
                 models,
                 new Dictionary<string, Permission> { [project] = permissions }
-            );
+            )
+            {
+                OtherIdentities = OtherIdentities,
+            };
     }
 
     /// <summary>Returns the owner's stored key, or null if the owner used other credentials.</summary>

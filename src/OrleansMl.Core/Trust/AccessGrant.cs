@@ -36,6 +36,12 @@ public sealed class AccessGrant
     /// <summary>The caller's name in histories and the audit log.</summary>
     public string Name { get; }
 
+    /// <summary>
+    /// The identities that the caller acts under in addition to its name: a user's ID at the identity provider, or the initiators of the
+    /// task whose code is calling. They grant nothing, and only keep people from approving their own proposals. Null if there are none.
+    /// </summary>
+    public IReadOnlyList<string>? OtherIdentities { get; init; }
+
     /// <summary>The models that the caller is limited to, in any project.</summary>
     public ModelPatterns Models { get; }
 
@@ -55,7 +61,8 @@ public sealed class AccessGrant
     public static AccessGrant FromRoles(
         string name,
         IEnumerable<string> roles,
-        ModelPatterns models
+        ModelPatterns models,
+        IReadOnlyList<string>? otherIdentities = null
     )
     {
         ArgumentNullException.ThrowIfNull(roles);
@@ -70,7 +77,10 @@ public sealed class AccessGrant
             else
                 projects[project] = projects.GetValueOrDefault(project) | RolePermissions.Of(role);
         }
-        return new AccessGrant(name, unqualified, models, projects);
+        return new AccessGrant(name, unqualified, models, projects)
+        {
+            OtherIdentities = otherIdentities,
+        };
     }
 
     /// <summary>Creates the grant of a stored key.</summary>

@@ -14,6 +14,9 @@ public sealed record ClusterTokenClaims
     /// <summary>Whom the audit log names.</summary>
     public required string Subject { get; init; }
 
+    /// <inheritdoc cref="AccessGrant.OtherIdentities"/>
+    public IReadOnlyList<string>? OtherIdentities { get; init; }
+
     /// <summary>The id of the API key that it was issued to: it ends with that key. Null: none of the ring.</summary>
     public string? ApiKey { get; init; }
 

@@ -8,7 +8,10 @@ public sealed class VerifiedToken(ClusterTokenClaims claims, int generation)
 
     /// <summary>The token's permissions.</summary>
     public AccessGrant Grant { get; } =
-        new(claims.Subject, claims.Permissions, new ModelPatterns(claims.Models), claims.Projects);
+        new(claims.Subject, claims.Permissions, new ModelPatterns(claims.Models), claims.Projects)
+        {
+            OtherIdentities = claims.OtherIdentities,
+        };
 
     /// <summary>SHA-256 of the API key that it was issued to; null: none of the ring, or an earlier release issued it.</summary>
     internal byte[]? ApiKeyDigest { get; } =

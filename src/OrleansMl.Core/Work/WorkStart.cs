@@ -59,4 +59,8 @@ public sealed record WorkStart
     /// <summary>The number of failed attempts since the task was submitted or resumed.</summary>
     [Id(12)]
     public int FailedAttempts { get; init; }
+
+    /// <summary>The identities of the callers who started or resumed the task, directly or through a parent task.</summary>
+    [Id(13)]
+    public IReadOnlyList<string>? Initiators { get; init; }
 }

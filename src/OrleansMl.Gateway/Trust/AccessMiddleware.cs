@@ -46,7 +46,10 @@ internal sealed class AccessMiddleware(
 
         var route = RouteRule.Of(endpoint);
         if ((route.Rule.Any & ~(Permission.Read | Permission.Predict)) != Permission.None)
+        {
             CurrentOwner.Set(Loopback.IsFromOtherOrigin(context) ? null : caller.CodeOwner);
+            Initiators.Set(caller.Grant);
+        }
 
         var denial = policy.Denial(caller.Grant, route.Rule, route.NameIn(context));
         return denial is null && !caller.Models.All && route.Rule.Kind is not ResourceKind.Model

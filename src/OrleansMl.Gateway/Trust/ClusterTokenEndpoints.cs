@@ -75,6 +75,7 @@ internal static class ClusterTokenEndpoints
                 Cluster = cluster.Value.ClusterId,
                 Key = "",
                 Subject = caller.Id,
+                OtherIdentities = caller.Grant.OtherIdentities,
                 ApiKey = caller.KeyId,
                 ApiKeyDigest = caller.KeyDigest,
                 Permissions = grant.Unqualified & known,

@@ -74,8 +74,7 @@ internal sealed class FlowGrain(
         if (Exists && State.Document == document)
         {
             // Setting the same document with another key transfers the flow, for example after the first key was revoked.
-            if (State.CodeOwner != codeOwner)
-                await CommitAsync(State with { CodeOwner = codeOwner });
+            await CommitAsync(WithCaller() with { CodeOwner = codeOwner });
             return Snapshot();
         }
 
@@ -108,6 +107,7 @@ internal sealed class FlowGrain(
             {
                 Document = document,
                 CodeOwner = codeOwner,
+                Initiators = Initiators.Current,
                 Revision = State.Revision + 1,
                 SetBy = by.Length > MaxAuthorLength ? by[..MaxAuthorLength] : by,
                 Seen = await causes.SeeAsync(plan, State.Seen, cancellationToken),
@@ -137,7 +137,13 @@ internal sealed class FlowGrain(
 
         if (!paused)
             await AuthorizeCodeAsync(Plan, cancellationToken);
-        await CommitDefinitionAsync(State with { IsPaused = paused }, Timetable);
+        await CommitDefinitionAsync(
+            (paused ? State : WithCaller()) with
+            {
+                IsPaused = paused,
+            },
+            Timetable
+        );
         if (!paused)
             await AdvanceSoonAsync();
         return Snapshot();
@@ -152,7 +158,7 @@ internal sealed class FlowGrain(
         RequireExisting();
         await AuthorizeCodeAsync(Plan, cancellationToken);
         if (ask is null)
-            return await FireAsync(commandId, cancellationToken);
+            return await FireAsync(commandId, cancellationToken, ask, Initiators.Current);
 
         var request = JsonSerializer.Deserialize<FlowRunRequest>(ask, ContractsJson.Options)!;
         if (request.Values is not null)
@@ -175,7 +181,8 @@ internal sealed class FlowGrain(
         return await FireAsync(
             commandId,
             cancellationToken,
-            JsonSerializer.Serialize(request, ContractsJson.Options)
+            JsonSerializer.Serialize(request, ContractsJson.Options),
+            Initiators.Current
         );
     }
 
@@ -344,6 +351,7 @@ internal sealed class FlowGrain(
             ? JsonSerializer.Deserialize<FlowRunRequest>(json, ContractsJson.Options)
             : null;
         CurrentOwner.Set(State.CodeOwner);
+        Initiators.Set(firing.Initiators ?? State.Initiators, State.SetBy);
         await run.SubmitAsync(
             new WorkSpec
             {
@@ -395,6 +403,12 @@ internal sealed class FlowGrain(
                 .GetRequiredService<CodeAccess>()
                 .RequireAsync(Name, cancellationToken)
             : null;
+
+    private FlowState WithCaller() =>
+        State with
+        {
+            Initiators = Initiators.AddTo(State.Initiators ?? [State.SetBy]),
+        };
 
     // The hash includes the document: a deleted and recreated flow restarts at revision 1 while its old runs still exist.
     private string GetRunId(string cause) =>

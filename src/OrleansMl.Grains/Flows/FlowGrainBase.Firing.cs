@@ -49,7 +49,8 @@ internal abstract partial class FlowGrainBase
     protected async Task<ScheduleFiring> FireAsync(
         string commandId,
         CancellationToken cancellationToken,
-        string? ask = null
+        string? ask = null,
+        IReadOnlyList<string>? initiators = null
     )
     {
         RequireExisting();
@@ -77,6 +78,7 @@ internal abstract partial class FlowGrainBase
                 Job = job,
                 IsManual = true,
                 Ask = ask,
+                Initiators = initiators,
             },
             State,
             cancellationToken
@@ -281,7 +283,7 @@ internal abstract partial class FlowGrainBase
         ScheduleFiring firing
     ) =>
         // The request is dropped from the history: it can be large, and the job already stores it.
-        [firing with { Ask = null }, .. firings.Take(Options.History - 1)];
+        [firing with { Ask = null, Initiators = null }, .. firings.Take(Options.History - 1)];
 
     private ScheduleFiring? FindFiring(string job) =>
         new[] { State.Starting, State.Waiting }

@@ -62,4 +62,8 @@ internal sealed record FlowState
     [Id(13)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? CodeOwner { get; init; }
+
+    /// <summary>The identities of the callers who set the current definition or resumed the flow. They initiate its automatic runs.</summary>
+    [Id(14)]
+    public IReadOnlyList<string>? Initiators { get; init; }
 }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Models;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Reports.Automatic;
 
 namespace OrleansMl.Grains.Models;
@@ -57,6 +58,7 @@ internal sealed partial class ModelGrain
                 Alias = alias,
                 Rules = [.. registration.PromotionRules],
                 RegisteredAt = time.GetUtcNow(),
+                Initiators = Initiators.Current,
             }
         );
     }

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Models;
 
@@ -66,7 +67,7 @@ internal sealed partial class ModelGrain
             return Snapshot();
 
         return await CommitReviewAsync(
-            Propose(state, version, reason, ChangeNotes.CallerOr(by)),
+            Propose(state, version, reason, ChangeNotes.CallerOr(by), Initiators.Current),
             $"version {version} proposed: {reason}"
         );
     }
@@ -98,20 +99,8 @@ internal sealed partial class ModelGrain
             throw new ConflictException(
                 $"Only the owner of {Name}, '{owner}', can approve or decline its versions; the caller is '{caller}'."
             );
-        if (
-            isApproved
-            && state.Review.IsRequired
-            && caller == proposal.By
-            && caller != AnonymousCaller
-        )
-            throw new ConflictException(
-                $"'{caller}' proposed {Name}@{version}, so someone else must approve it."
-                    + (
-                        state.Review.Owner == caller
-                            ? $" Because '{caller}' is also the model's only approver, run 'oml model decline {Name}@{version}' and have someone else run 'oml model propose {Name}@{version}'. You can then approve their proposal."
-                            : ""
-                    )
-            );
+        if (isApproved && state.Review.IsRequired)
+            RequireOtherPerson(proposal, caller, isOnlyApprover: state.Review.Owner == caller);
 
         return await CommitReviewAsync(
             WithProposal(
@@ -125,6 +114,28 @@ internal sealed partial class ModelGrain
                 }
             ),
             $"version {version} {(isApproved ? "approved" : "declined")}{(reason.Length > 0 ? $": {reason}" : "")}"
+        );
+    }
+
+    /// <summary>Rejects an approval if the caller made or caused the proposal, under any of the caller's identities.</summary>
+    private void RequireOtherPerson(VersionProposal proposal, string caller, bool isOnlyApprover)
+    {
+        var proposers = Initiators.Union([proposal.By], proposal.Initiators);
+        if (caller == AnonymousCaller || !proposers.Intersect(Initiators.AddTo([caller])).Any())
+            return;
+
+        var version = $"{Name}@{proposal.Version}";
+        var cause =
+            caller == proposal.By
+                ? $"'{caller}' proposed {version}"
+                : $"{version} was proposed by '{proposal.By}' on behalf of '{caller}'";
+        throw new ConflictException(
+            $"{cause}, so someone else must approve it."
+                + (
+                    isOnlyApprover
+                        ? $" Because '{caller}' is also the model's only approver, run 'oml model decline {version}' and have someone else run 'oml model propose {version}'. You can then approve their proposal."
+                        : ""
+                )
         );
     }
 
@@ -162,13 +173,20 @@ internal sealed partial class ModelGrain
     private VersionProposal? FindProposal(int version) =>
         _state.Current.Proposals.FirstOrDefault(proposal => proposal.Version == version);
 
-    private ModelState Propose(ModelState state, int version, string reason, string by) =>
+    private ModelState Propose(
+        ModelState state,
+        int version,
+        string reason,
+        string by,
+        IReadOnlyList<string>? initiators
+    ) =>
         WithProposal(
             state,
             new VersionProposal
             {
                 Version = version,
                 By = by,
+                Initiators = initiators is { Count: > 0 } ? initiators : null,
                 Reason = reason,
                 At = time.GetUtcNow(),
             }

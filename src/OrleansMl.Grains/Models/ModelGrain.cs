@@ -138,6 +138,7 @@ internal sealed partial class ModelGrain(
                     Held = succession.Held,
                     Follows = succession.Follows,
                     Proposal = proposal,
+                    Initiators = Initiators.Current,
                     Deferred = deferred,
                     Shared = succession.Fits ? null : state.Shared ?? state.LastVersion,
                 },
@@ -242,7 +243,13 @@ internal sealed partial class ModelGrain(
                 $"promotion/{version.Id}",
                 cancellationToken
             );
-            next = Propose(next, version.Id.Version, proposal, version.RegisteredBy);
+            next = Propose(
+                next,
+                version.Id.Version,
+                proposal,
+                version.RegisteredBy,
+                pending.Initiators
+            );
         }
         else if (version.Promotion is { Promoted: true } promotion)
         {

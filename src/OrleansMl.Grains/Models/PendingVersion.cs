@@ -31,4 +31,8 @@ internal sealed record PendingVersion
     /// <summary>The promotion that waits for the version's report; null if none does.</summary>
     [Id(6)]
     public DeferredPromotion? Deferred { get; init; }
+
+    /// <summary>The identities of the callers who may not approve <see cref="Proposal"/>.</summary>
+    [Id(7)]
+    public IReadOnlyList<string>? Initiators { get; init; }
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Training;
 
@@ -47,15 +48,13 @@ internal sealed partial class TrainingRunGrain
             return directive;
 
         result = await WarnOfBlockedRowsAsync(result, cancellationToken);
-        var version = await GrainFactory
-            .GetGrain<IModelGrain>(Spec.Model)
-            .RegisterVersionAsync(
-                CreateRegistration(Spec, result) with
-                {
-                    CommandId = $"{Owner}/{result.Progress.Step}",
-                },
-                cancellationToken
-            );
+        var version = await RegisterVersionAsync(
+            CreateRegistration(Spec, result) with
+            {
+                CommandId = $"{Owner}/{result.Progress.Step}",
+            },
+            cancellationToken
+        );
 
         await CommitAsync(
             State with
@@ -127,9 +126,10 @@ internal sealed partial class TrainingRunGrain
         ModelVersionSnapshot version;
         try
         {
-            version = await GrainFactory
-                .GetGrain<IModelGrain>(spec.Model)
-                .RegisterVersionAsync(CreateRegistration(spec, result), cancellationToken);
+            version = await RegisterVersionAsync(
+                CreateRegistration(spec, result),
+                cancellationToken
+            );
         }
         catch (Exception error) when (error is InvalidInputException or ConflictException)
         {
@@ -164,6 +164,17 @@ internal sealed partial class TrainingRunGrain
         _registerTimer?.Dispose();
         _registerTimer = null;
         return CommitAsync(next with { Result = null }, next.Course.End(phase, error, Now));
+    }
+
+    private async Task<ModelVersionSnapshot> RegisterVersionAsync(
+        ModelRegistration registration,
+        CancellationToken cancellationToken
+    )
+    {
+        Initiators.Set(State.Initiators, Spec.SubmittedBy);
+        return await GrainFactory
+            .GetGrain<IModelGrain>(Spec.Model)
+            .RegisterVersionAsync(registration, cancellationToken);
     }
 
     private ModelRegistration CreateRegistration(TrainingRunSpec spec, AttemptResult result) =>

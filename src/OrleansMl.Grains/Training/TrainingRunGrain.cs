@@ -118,6 +118,12 @@ internal sealed partial class TrainingRunGrain(
 
     protected override void RequireCaller() => ChangeNotes.RequireModel(Spec.Model);
 
+    protected override TrainingRunState Resumed() =>
+        State with
+        {
+            Initiators = Initiators.AddTo(State.Initiators ?? [Spec.SubmittedBy]),
+        };
+
     protected override async Task HoldAsync(CancellationToken cancellationToken)
     {
         await Dataset(Spec)
@@ -212,7 +218,11 @@ internal sealed partial class TrainingRunGrain(
             throw new NotFoundException(DescribeMissingDataset(spec));
 
         await CommitAsync(
-            new TrainingRunState { Spec = spec },
+            new TrainingRunState
+            {
+                Spec = spec,
+                Initiators = Initiators.Current is { Count: > 0 } initiators ? initiators : null,
+            },
             new WorkStateMachine { SubmittedAt = Now }
         );
     }

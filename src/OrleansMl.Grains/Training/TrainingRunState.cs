@@ -98,6 +98,10 @@ internal sealed record TrainingRunState : IWorkState<TrainingRunState>
     [Id(30)]
     public TrainingDiagnostics? Diagnostics { get; init; }
 
+    /// <summary>The identities of the callers who started or resumed the run, directly or through a parent task.</summary>
+    [Id(31)]
+    public IReadOnlyList<string>? Initiators { get; init; }
+
     long IWorkState<TrainingRunState>.Revision => Sequence;
 
     DateTimeOffset? IWorkState<TrainingRunState>.ExpiresAt => null;

@@ -33,7 +33,16 @@ internal sealed partial class WorkGrain : ITaskTokenGrain
             State is { TokenSecret: { } secret, Course.Phase: WorkPhase.Running }
             && State.Course.Attempt == attempt
             && new TaskToken(Id, attempt, proof).Matches(secret);
-        return Task.FromResult(isValid ? State.CodeOwner : null);
+        if (!isValid || State.CodeOwner is null)
+            return Task.FromResult<string?>(null);
+
+        // A flow's code runs as the flow's author, but what it proposes is also due to whoever started the run.
+        var owner = TaskOwner.FromJson(State.CodeOwner);
+        owner = owner with
+        {
+            OtherIdentities = Initiators.Union(owner.OtherIdentities, State.Initiators),
+        };
+        return Task.FromResult<string?>(owner.ToJson());
     }
 
     protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>

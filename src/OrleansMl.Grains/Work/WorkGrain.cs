@@ -202,11 +202,18 @@ internal sealed partial class WorkGrain(
             SubmittedAt = State.Course.SubmittedAt,
             MadeOf = State.Derivation?.Inputs ?? [],
             Owner = State.CodeOwner,
+            Initiators = State.Initiators ?? [State.Spec.SubmittedBy],
             Token = State.TokenSecret is { } secret
                 ? TaskToken.Create(Id, State.Course.Attempt, secret).ToText()
                 : null,
             Files = State.Files,
             FailedAttempts = State.Course.FailedAttempts,
+        };
+
+    protected override WorkState Resumed() =>
+        State with
+        {
+            Initiators = Initiators.AddTo(State.Initiators ?? [State.Spec!.SubmittedBy]),
         };
 
     protected override async Task HoldAsync(CancellationToken cancellationToken)
@@ -319,6 +326,7 @@ internal sealed partial class WorkGrain(
             new WorkState
             {
                 Spec = spec,
+                Initiators = Initiators.Current is { Count: > 0 } initiators ? initiators : null,
                 CodeOwner = codeOwner,
                 CodeNeeds = codeNeeds,
                 TokenSecret = codeNeeds is null ? null : TaskToken.NewSecret(),

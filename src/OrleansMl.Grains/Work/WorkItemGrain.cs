@@ -130,6 +130,9 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     protected virtual Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
         Task.CompletedTask;
 
+    /// <summary>Returns the state with which the caller resumes the task.</summary>
+    protected virtual TState Resumed() => State;
+
     /// <summary>Throws if the caller may not access the task.</summary>
     protected virtual void RequireCaller() { }
 
@@ -201,7 +204,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
             throw;
         }
 
-        await CommitAsync(State, State.Course.Resume());
+        await CommitAsync(Resumed(), State.Course.Resume());
         return await DescribeAsync(cancellationToken);
     }
 

@@ -34,6 +34,9 @@ internal sealed record WorkState : IWorkState<WorkState>
     /// <summary>The owner on whose behalf the task or its children run code, as JSON; null if they run none.</summary>
     public string? CodeOwner { get; init; }
 
+    /// <summary>The identities of the callers who started or resumed the task, directly or through a parent task.</summary>
+    public IReadOnlyList<string>? Initiators { get; init; }
+
     /// <summary>The secret from which the tokens of a script's or notebook's attempts are derived.</summary>
     public string? TokenSecret { get; init; }
 

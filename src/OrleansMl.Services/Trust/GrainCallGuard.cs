@@ -98,6 +98,7 @@ internal sealed partial class GrainCallGuard(
         CurrentOwner.Set(
             mayRunCode ? TaskOwner.Of(token.Grant, token.Claims.ApiKey).ToJson() : null
         );
+        Initiators.Set(token.Grant);
 
         var notes = ChangeNotes.Begin(token.Grant, rule, policy);
         if (access.Action is not { } action)

@@ -206,6 +206,7 @@ internal sealed partial class WorkRunner(
         try
         {
             CurrentOwner.Set(start.Owner);
+            Initiators.Set(start.Initiators);
             await using var scope = services.CreateAsyncScope();
             var store = scope.ServiceProvider.GetRequiredService<IArtifactStore>();
             var link = new WorkLink(item, start.Attempt, store, time);

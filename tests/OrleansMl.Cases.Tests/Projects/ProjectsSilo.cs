@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 
 namespace OrleansMl.Cases.Tests.Projects;
@@ -12,6 +14,7 @@ public sealed class ProjectsSilo : IAsyncLifetime
 
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-projects-").FullName;
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(5) };
+    private readonly ECDsa _issuerKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
     /// <summary>The cluster administrator.</summary>
     public ApiCaller Root { get; private set; } = null!;
@@ -51,6 +54,29 @@ public sealed class ProjectsSilo : IAsyncLifetime
     {
         var created = (await Root.OmlAsync($"key create {options} --json")).Done().Json;
         return new ApiCaller(_http, created.GetProperty("secret").GetString()!);
+    }
+
+    /// <summary>Returns an administrator of the shop who has a token of the identity provider <c>corp</c>.</summary>
+    public ApiCaller SignIn(string subject, string objectId)
+    {
+        var claims = new
+        {
+            iss = "corp",
+            aud = "oml",
+            sub = subject,
+            oid = objectId,
+            roles = new[] { "shop:admin" },
+            exp = TimeProvider.System.GetUtcNow().AddHours(1).ToUnixTimeSeconds(),
+        };
+        var signed = $"{Encode(new { alg = "ES256", kid = "e1" })}.{Encode(claims)}";
+        var signature = _issuerKey.SignData(
+            Encoding.ASCII.GetBytes(signed),
+            HashAlgorithmName.SHA256
+        );
+        return new ApiCaller(_http, $"{signed}.{Base64Url.EncodeToString(signature)}");
+
+        static string Encode(object part) =>
+            Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(part));
     }
 
     /// <summary>Shares resources of the shop, such as <c>dataset shop.parcels</c>, with the lab, or revokes the shares.</summary>
@@ -100,12 +126,18 @@ public sealed class ProjectsSilo : IAsyncLifetime
     {
         await CasesSilo.OmlAt(null, "down", "--data", Path.Combine(_folder, "data"));
         _http.Dispose();
+        _issuerKey.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
     private async Task StartAsync()
     {
         var data = Path.Combine(_folder, "data");
+        var point = _issuerKey.ExportParameters(includePrivateParameters: false).Q;
+        var keys = Write(
+            "issuer.json",
+            $$"""{"keys":[{"kty":"EC","crv":"P-256","kid":"e1","x":"{{Base64Url.EncodeToString(point.X)}}","y":"{{Base64Url.EncodeToString(point.Y)}}"}]}"""
+        );
         var up = await CasesSilo.OmlAt(
             "http://127.0.0.1:0",
             "up",
@@ -119,6 +151,9 @@ public sealed class ProjectsSilo : IAsyncLifetime
             "--OrleansMl:Reports:Automatic=false",
             $"--Gateway:ImportRoots:0={Inbox}",
             $"--Security:ApiKeys=root:{Convert.ToHexStringLower(SHA256.HashData("the key of the projects test"u8))}",
+            $"--Security:Jwt:Issuers:corp:KeysFile={keys}",
+            "--Security:Jwt:Issuers:corp:Issuer=corp",
+            "--Security:Jwt:Issuers:corp:Audiences:0=oml",
             "--Silo:GatewayPort=0",
             "--Code:Enabled=true"
         );

@@ -80,4 +80,8 @@ public sealed record ScheduleFiring
     /// </summary>
     [Id(12)]
     public bool? Succeeded { get; init; }
+
+    /// <summary>The identities of the caller who requested a flow run that has not started yet; null for any other run.</summary>
+    [Id(13)]
+    public IReadOnlyList<string>? Initiators { get; init; }
 }

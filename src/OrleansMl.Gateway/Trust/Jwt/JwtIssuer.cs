@@ -135,7 +135,12 @@ internal sealed partial class JwtIssuer(
             : new ModelPatterns(identity.Models.Where(allowed.Include));
         var roles = identity.Groups.SelectMany(RolesOf);
         return new Caller(
-            AccessGrant.FromRoles($"{name}/{Printable(identity.Subject)}", roles, models)
+            AccessGrant.FromRoles(
+                $"{name}/{Printable(identity.Subject)}",
+                roles,
+                models,
+                identity.UserId is { } user ? [user] : null
+            )
         )
         {
             Until = until,
@@ -197,16 +202,43 @@ internal sealed partial class JwtIssuer(
                 $"The token has no string claim '{options.NameClaim}', which identifies the caller."
             );
 
-        var groups = Texts(claims, options.RoleClaim)
-            .SelectMany(Words)
-            .Where(group => RolesOf(group).Any(role => RoleText.TryParse(role, out _, out _)));
+        // A group's name may contain spaces, and some providers send a single group as a string instead of a list.
+        var groups = Texts(claims, options.RoleClaim, options.SplitsRoleClaim)
+            .Where(group => RolesOf(group).Any(role => RoleText.TryParse(role, out _, out _)))
+            .ToList();
+        if (groups.Count == 0 && OmitsGroups(claims))
+            throw RequestException.InsufficientScope(
+                $"The token of '{name}/{Printable(subject)}' grants no role: the identity provider omitted the user's groups, as Microsoft Entra ID does for members of more than 200 groups. Ask an administrator to use app roles, or to limit the groups claim to the groups that are assigned to the application."
+            );
+
         var models = string.IsNullOrEmpty(options.ModelsClaim)
             ? []
-            : Texts(claims, options.ModelsClaim)
-                .SelectMany(Words)
+            : Texts(claims, options.ModelsClaim, splitsString: true)
                 .Take(ModelPatterns.MaxCount)
                 .Where(pattern => !ModelPatterns.Problems([pattern]).Any());
-        return new TokenIdentity(subject, [.. groups], [.. models]);
+        return new TokenIdentity(subject, groups, [.. models], FindUserId(claims));
+    }
+
+    // Entra replaces the groups with a link to them, or with a flag if the token must fit in a URL.
+    private static bool OmitsGroups(JsonElement claims) =>
+        Texts(claims, "_claim_names.groups").Any()
+        || (
+            claims.TryGetProperty("hasgroups", out var flag)
+            && flag.ValueKind is JsonValueKind.True or JsonValueKind.String
+        );
+
+    // Entra's 'sub' differs per application and its 'iss' per token version, but 'oid' is the same GUID in all of them.
+    private string? FindUserId(JsonElement claims)
+    {
+        if (Texts(claims, "oid").FirstOrDefault() is { Length: > 0 } objectId)
+            return $"oid:{Printable(objectId).ToLowerInvariant()}";
+
+        // Another name claim, such as an email address, can change while the subject stays the same.
+        return
+            options.NameClaim != "sub"
+            && Texts(claims, "sub").FirstOrDefault() is { Length: > 0 } subject
+            ? $"{name}/{Printable(subject)}"
+            : null;
     }
 
     private string[] RolesOf(string group)
@@ -219,8 +251,12 @@ internal sealed partial class JwtIssuer(
     private static string[] Words(string text) =>
         text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    // A claim by its name, or by a path through objects.
-    private static IEnumerable<string> Texts(JsonElement claims, string path)
+    // A claim by its name, or by a path through objects. The elements of a list are never split.
+    private static IEnumerable<string> Texts(
+        JsonElement claims,
+        string path,
+        bool splitsString = false
+    )
     {
         var value = claims;
         if (claims.TryGetProperty(path, out var whole))
@@ -240,6 +276,7 @@ internal sealed partial class JwtIssuer(
         }
         return value.ValueKind switch
         {
+            JsonValueKind.String when splitsString => Words(value.GetString()!),
             JsonValueKind.String => [value.GetString()!],
             JsonValueKind.Array =>
             [

@@ -56,11 +56,18 @@ public sealed class JwtIssuerOptions
     public string NameClaim { get; set; } = "sub";
 
     /// <summary>
-    /// The name of the claim that holds the caller's roles, as a list or a space-separated string. To select a nested property, use dots in
+    /// The name of the claim that holds the caller's roles or groups, as a list or a string. To select a nested property, use dots in
     /// the name (<c>realm_access.roles</c>).
     /// </summary>
     /// <value>The default is roles.</value>
     public string RoleClaim { get; set; } = "roles";
+
+    /// <summary>
+    /// Whether a role claim that is a single string holds several values, separated by spaces. Never enable this for a claim with group
+    /// names: the group <c>finance admin</c> would grant the role <c>admin</c>. The elements of a list are never split.
+    /// </summary>
+    /// <value>The default is true for the claims scope and scp, and false for all others.</value>
+    public bool? SplitRoleClaim { get; set; }
 
     /// <summary>
     /// Translates the values in a token's role claim into OrleansMl roles. For example, <c>ml-team: reader shop:trainer</c> gives members
@@ -81,6 +88,9 @@ public sealed class JwtIssuerOptions
 
     /// <summary>What <c>iss</c> must be.</summary>
     internal string IssuerName => Issuer ?? Authority ?? "";
+
+    /// <summary>Whether a role claim that is a single string is split at spaces.</summary>
+    internal bool SplitsRoleClaim => SplitRoleClaim ?? RoleClaim is "scope" or "scp";
 
     /// <summary>Returns the validation errors.</summary>
     internal IEnumerable<string> Problems(string name)

@@ -11,6 +11,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Reports.Automatic;
@@ -101,6 +102,7 @@ internal sealed partial class AutomaticReports(
     /// <summary>Returns false if the submission is to be repeated later.</summary>
     private async Task<bool> TrySubmitAsync(DeferredPromotion promotion, CancellationToken stop)
     {
+        Initiators.Set(promotion.Initiators);
         try
         {
             await grains.GetGrain<IWorkGrain>(promotion.Task).SubmitAsync(promotion.ToSpec(), stop);

@@ -26,6 +26,10 @@ internal sealed record DeferredPromotion
     [Id(4)]
     public required DateTimeOffset RegisteredAt { get; init; }
 
+    /// <summary>The identities of the callers who started the training or import.</summary>
+    [Id(5)]
+    public IReadOnlyList<string>? Initiators { get; init; }
+
     public WorkSpec ToSpec() =>
         new()
         {
