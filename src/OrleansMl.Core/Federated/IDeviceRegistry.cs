@@ -37,6 +37,23 @@ public interface IDeviceRegistry
     /// <summary>Counts the devices that <see cref="SampleAsync"/> could return, ignoring the draw's count and seed. Not cached: reads all devices.</summary>
     Task<long> CountEligibleAsync(CohortDraw draw, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Atomically adds a round's cost to what its devices have spent, and skips the devices that cannot afford it. Returns the sorted
+    /// numbers of the devices that hold a reservation for the round. Idempotent.
+    /// </summary>
+    Task<IReadOnlyList<long>> ReserveAsync(
+        BudgetReservation reservation,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Ends a job's reservations up to and including a round. They are refunded, or else stay spent. Idempotent.</summary>
+    Task EndReservationsAsync(
+        string job,
+        int lastRound,
+        bool refund,
+        CancellationToken cancellationToken
+    );
+
     /// <summary>Adds refusals and bytes. An active device that was refused too often is quarantined with it.</summary>
     Task ReportAsync(IReadOnlyList<DeviceReport> reports, CancellationToken cancellationToken);
 

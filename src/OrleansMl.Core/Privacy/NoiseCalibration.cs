@@ -1,3 +1,5 @@
+using OrleansMl.Contracts.Federated;
+
 namespace OrleansMl.Core.Privacy;
 
 /// <summary>Finds the noise for a budget.</summary>
@@ -12,6 +14,7 @@ public static class NoiseCalibration
     /// <param name="delta">Above 0, below 1.</param>
     /// <param name="rate">As for <see cref="IPrivacyAccountant.Add"/>.</param>
     /// <param name="rounds">At least 1.</param>
+    /// <param name="unamplified">As for <see cref="PrivacyCharge.UnamplifiedProbability"/>.</param>
     /// <returns>Its deviation as multiple of the largest contribution.</returns>
     /// <exception cref="ArgumentException">The accountant is unknown, or no noise below a million would do.</exception>
     public static double FindNoise(
@@ -19,7 +22,8 @@ public static class NoiseCalibration
         double epsilon,
         double delta,
         double rate,
-        long rounds
+        long rounds,
+        double unamplified = 0
     )
     {
         if (!(epsilon > 0))
@@ -29,13 +33,25 @@ public static class NoiseCalibration
                 "expected a value above 0"
             );
         ArgumentOutOfRangeException.ThrowIfLessThan(rounds, 1);
-        var none = PrivacyAccountants.Create(accountant);
-        bool Suffices(double noise) => none.Add(noise, rate, rounds).Epsilon(delta) <= epsilon;
+        bool Suffices(double noise) =>
+            PrivacyAccountants.GetEpsilon(
+                accountant,
+                [
+                    new PrivacyCharge
+                    {
+                        Noise = noise,
+                        Rate = rate,
+                        Rounds = rounds,
+                        UnamplifiedProbability = unamplified,
+                    },
+                ],
+                delta
+            ) <= epsilon;
         // The tight accountant is the slow one: it looks below what the other finds, which is never too little.
         var high =
             accountant == PrivacyAccountants.Rdp
                 ? 1.0
-                : FindNoise(PrivacyAccountants.Rdp, epsilon, delta, rate, rounds);
+                : FindNoise(PrivacyAccountants.Rdp, epsilon, delta, rate, rounds, unamplified);
         while (!Suffices(high))
         {
             high *= 2;

@@ -40,10 +40,9 @@ public static class PrivacyAccountants
     public static double GetEpsilon(string name, IReadOnlyList<PrivacyCharge> charges, double delta)
     {
         ArgumentNullException.ThrowIfNull(charges);
-        var sampled = Create(name, charges);
         var unamplified = charges.Sum(static c => c.UnamplifiedProbability * c.Rounds);
         if (unamplified == 0)
-            return sampled.Epsilon(delta);
+            return Create(name, charges).Epsilon(delta);
 
         var mixture = charges
             .Aggregate(
@@ -56,7 +55,7 @@ public static class PrivacyAccountants
         // If rounds without amplification are rare, it can be cheaper to subtract their probability from δ.
         var remaining = delta - unamplified;
         return remaining >= PldAccountant.LeastDelta
-            ? Math.Min(mixture, sampled.Epsilon(remaining))
+            ? Math.Min(mixture, Create(name, charges).Epsilon(remaining))
             : mixture;
     }
 

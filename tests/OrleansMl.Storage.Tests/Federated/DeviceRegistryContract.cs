@@ -65,6 +65,39 @@ public abstract class DeviceRegistryContract(DatabaseProvider? provider, Postgre
     }
 
     [Fact]
+    public async Task Concurrent_jobs_reserve_a_devices_last_round_once_and_refund_it_once()
+    {
+        await Registry.RegisterManyAsync([.. Enumerable.Range(1, 20).Select(Secret)], Ios, Token);
+        long[] devices = [.. Enumerable.Range(1, 20).Select(number => (long)number)];
+        Task<IReadOnlyList<long>> ReserveAsync(int job) =>
+            Task.Run(
+                () =>
+                    Registry.ReserveAsync(
+                        new($"job-{job}", 1, devices, Rho: 0.5, MaxSpentRho: 0.25),
+                        Token
+                    ),
+                Token
+            );
+        async Task<double> RhoAsync() => (await Registry.FindAsync(7, Token))!.PrivacyRho;
+
+        var reserved = await Task.WhenAll(Enumerable.Range(0, 6).Select(ReserveAsync));
+        var winner = Array.FindIndex(reserved, held => held.Contains(7));
+
+        Assert.Equal(devices, reserved.SelectMany(held => held).Order());
+        Assert.Equal(reserved[winner], await ReserveAsync(winner));
+        Assert.Equal(0.5, await RhoAsync());
+
+        await Registry.EndReservationsAsync($"job-{winner}", 0, refund: true, Token);
+        Assert.Equal(0.5, await RhoAsync());
+        await Registry.EndReservationsAsync($"job-{winner}", 1, refund: true, Token);
+        Assert.Contains(7, await ReserveAsync(9));
+        await Registry.EndReservationsAsync($"job-{winner}", 1, refund: true, Token);
+        await Registry.EndReservationsAsync("job-9", 1, refund: false, Token);
+        await Registry.EndReservationsAsync("job-9", 1, refund: true, Token);
+        Assert.Equal(0.5, await RhoAsync());
+    }
+
+    [Fact]
     public async Task A_secret_keeps_its_number_and_takes_new_labels()
     {
         var first = await Registry.RegisterAsync(Secret(1), Android, Token);

@@ -16,6 +16,7 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
     private readonly SortedDictionary<long, DeviceRow> _devices = [];
     private readonly Dictionary<long, DateOnly> _refused = [];
     private readonly List<LabelSet> _labelSets = [];
+    private readonly Dictionary<(string Job, int Round, long Device), double> _reserved = [];
 
     private DateOnly Today => DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime);
 
@@ -96,6 +97,73 @@ public sealed class MemoryDeviceRegistry(FaultPlan faults, TimeProvider time)
         lock (_gate)
             return Task.FromResult(Eligible(draw).LongLength);
     }
+
+    public async Task<IReadOnlyList<long>> ReserveAsync(
+        BudgetReservation reservation,
+        CancellationToken cancellationToken
+    )
+    {
+        var (job, round) = (reservation.Job, reservation.Round);
+        long[] held = [];
+        await faults.ApplyAsync(
+            $"registry reserves {job}/{round}",
+            () =>
+            {
+                lock (_gate)
+                {
+                    foreach (var device in reservation.Devices)
+                    {
+                        if (
+                            Find(device)?.PrivacyRho <= reservation.MaxSpentRho
+                            && _reserved.TryAdd((job, round, device), reservation.Rho)
+                        )
+                            AddRho(device, reservation.Rho);
+                    }
+                    held =
+                    [
+                        .. _reserved
+                            .Keys.Where(key => (key.Job, key.Round) == (job, round))
+                            .Select(key => key.Device)
+                            .Order(),
+                    ];
+                }
+                return Task.CompletedTask;
+            }
+        );
+        return held;
+    }
+
+    public Task EndReservationsAsync(
+        string job,
+        int lastRound,
+        bool refund,
+        CancellationToken cancellationToken
+    ) =>
+        faults.ApplyAsync(
+            $"registry ends reservations {job}/{lastRound}",
+            () =>
+            {
+                lock (_gate)
+                {
+                    foreach (
+                        var key in _reserved
+                            .Keys.Where(key => key.Job == job && key.Round <= lastRound)
+                            .ToList()
+                    )
+                    {
+                        if (_reserved.Remove(key, out var rho) && refund)
+                            AddRho(key.Device, -rho);
+                    }
+                }
+                return Task.CompletedTask;
+            }
+        );
+
+    private void AddRho(long device, double rho) =>
+        _devices[device] = _devices[device] with
+        {
+            PrivacyRho = Math.Max(0, _devices[device].PrivacyRho + rho),
+        };
 
     private long[] Eligible(CohortDraw draw) =>
         [

@@ -21,31 +21,32 @@ public static class FederatedNotes
         return [.. Aggregation(spec), .. Privacy(spec)];
     }
 
-    /// <summary>Returns a message if the quorum raises the job's ε, or may make the reported ε too low; otherwise null.</summary>
+    /// <summary>Returns a message if failed rounds or resampled cohorts have raised the job's ε; otherwise null.</summary>
     public static string? DescribeResampling(FederatedJobSnapshot job)
     {
         ArgumentNullException.ThrowIfNull(job);
-        if (!FederatedPlanner.IsAmplified(job.Spec))
+        var isAmplified = FederatedPlanner.IsAmplified(job.Spec);
+        var failed = (job.LastRound?.Round ?? 0) - job.SucceededRounds;
+        var charged =
+            (job.Privacy?.Charges.Sum(charge => charge.Rounds) ?? 0) - job.SucceededRounds;
+
+        // Releases up to 0.3.0 did not charge failed rounds.
+        if (
+            failed > charged
+            && failed > 0
+            && (isAmplified || job.Spec.Privacy is { Type: PrivacyKind.Local })
+        )
+            return $"{failed - charged:N0} of the job's rounds failed and are not included in the reported ε, which may therefore be too low.";
+        if (charged > 0)
+            return $"{charged:N0} of the job's rounds failed and used privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum, or pause the job while its devices are offline.";
+        if (!isAmplified || job.ResampledCohorts == 0)
             return null;
-
-        // The accountant cannot know how many of the eligible devices would respond.
-        if (job.LastRound?.Round - job.SucceededRounds is int failed and > 0)
-            return $"{failed:N0} of the job's rounds failed. If sampled devices did not respond, the reported ε may be too low. Lower cohort.quorum, or set 'selection: sample'.";
-
-        const string Cost =
-            "Resampling a cohort costs extra privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum.";
-        if (job.ResampledCohorts == 0)
-            return
-                job.Privacy is { } spent
-                && spent.Charges.Sum(c => c.UnamplifiedProbability * c.Rounds) > spent.Delta
-                ? $"The quorum is close to the expected cohort size, so a sampled cohort may be too small and need resampling. {Cost}"
-                : null;
 
         var cohorts =
             job.ResampledCohorts == 1
                 ? "1 cohort was below the quorum and was"
                 : $"{job.ResampledCohorts:N0} cohorts were below the quorum and were";
-        return $"{cohorts} sampled again. {Cost}";
+        return $"{cohorts} sampled again. Resampling a cohort costs extra privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum.";
     }
 
     private static IEnumerable<string> Aggregation(FederatedSpec spec)

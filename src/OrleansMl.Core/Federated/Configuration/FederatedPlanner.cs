@@ -8,6 +8,9 @@ namespace OrleansMl.Core.Federated.Configuration;
 /// <summary>What a job's privacy budget allows. Takes milliseconds, with the accountant <c>pld</c> up to a second: not for a grain's thread.</summary>
 public static class FederatedPlanner
 {
+    // The number of devices is unknown when the noise is calibrated. This allows for up to 5% of the cohorts being sampled again.
+    private const double MinOpeningProbability = 0.95;
+
     /// <summary>The spec with the noise that its budget needs for all rounds, where none is given.</summary>
     /// <exception cref="InvalidInputException">No noise keeps so many rounds within the budget, or the clip can't adapt under so much.</exception>
     public static FederatedSpec FindNoise(FederatedSpec spec)
@@ -25,7 +28,11 @@ public static class FederatedPlanner
                         privacy.Epsilon,
                         privacy.Delta,
                         Rate(spec),
-                        spec.Stop.Rounds
+                        spec.Stop.Rounds,
+                        Math.Min(
+                            1,
+                            GetUnamplifiedProbability(spec, population: 0) / MinOpeningProbability
+                        )
                     );
             if (privacy.Adaptive is { } adaptive)
             {
@@ -51,7 +58,7 @@ public static class FederatedPlanner
     /// <param name="spec">The job with its noise.</param>
     /// <param name="before">What was spent before; null: nothing.</param>
     /// <param name="rounds">How many, 0 or more.</param>
-    /// <param name="population">The number of eligible devices; 0 if it is not known yet, which omits the cost of the quorum.</param>
+    /// <param name="population">The number of eligible devices; 0 if it is not known yet, which omits the cost of sampling a cohort again.</param>
     public static PrivacySpent Spend(
         FederatedSpec spec,
         PrivacySpent? before,
@@ -68,14 +75,7 @@ public static class FederatedPlanner
                 Noise = privacy.Noise,
                 Rate = Rate(spec),
                 Rounds = rounds,
-                UnamplifiedProbability =
-                    IsAmplified(spec) && population > 0
-                        ? QuorumSampling.GetUnamplifiedProbability(
-                            population,
-                            spec.Cohort.Rate,
-                            spec.Cohort.Quorum
-                        )
-                        : 0,
+                UnamplifiedProbability = GetUnamplifiedProbability(spec, population),
             }
         );
         return new PrivacySpent
@@ -132,6 +132,15 @@ public static class FederatedPlanner
         && spec.Cohort.Selection is CohortSelection.Poisson
             ? spec.Cohort.Rate
             : 1;
+
+    private static double GetUnamplifiedProbability(FederatedSpec spec, long population) =>
+        IsAmplified(spec)
+            ? QuorumSampling.GetUnamplifiedProbability(
+                population,
+                spec.Cohort.Rate,
+                spec.Cohort.Quorum
+            )
+            : 0;
 
     private static IReadOnlyList<PrivacyCharge> Add(
         IReadOnlyList<PrivacyCharge> charges,

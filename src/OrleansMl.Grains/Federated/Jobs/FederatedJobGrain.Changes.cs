@@ -5,6 +5,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Rounds;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -40,7 +41,7 @@ internal sealed partial class FederatedJobGrain
 
     public async Task<FederatedJobSnapshot> ResumeAsync(CancellationToken cancellationToken)
     {
-        var state = RequireState();
+        var state = WithCaller(RequireState());
         if (state.PauseRequested)
             await CommitAsync(state with { PauseRequested = false });
         else if (state.Phase is FederatedJobPhase.Paused)
@@ -64,7 +65,7 @@ internal sealed partial class FederatedJobGrain
         // Finish the cleanup first, or it would later delete what the next rounds need.
         await EnsureCleanedUpAsync();
 
-        var state = _state.Current;
+        var state = WithCaller(_state.Current);
         await HoldDatasetAsync(RoundDecisions.Coming(state), cancellationToken);
         if (state.Spec!.Model is { Start: null, Config: { } config })
             await StartTraining.ResumeAsync(GrainFactory, Job, config, cancellationToken);
@@ -116,7 +117,7 @@ internal sealed partial class FederatedJobGrain
 
         var cancelled = IsBetweenRounds(state)
             ? state
-            : RoundDecisions.Fail(
+            : await FailAsync(
                 state,
                 RecordRound(state, RoundPhase.Failed, "The job was cancelled.")
             );
@@ -153,10 +154,22 @@ internal sealed partial class FederatedJobGrain
         FederatedSpecs.CheckChange(state, next);
 
         await HoldDatasetAsync(next, cancellationToken);
-        await CommitAsync(state with { NextSpec = next, SpecRevision = state.Revision + 1 });
+        await CommitAsync(
+            WithCaller(state) with
+            {
+                NextSpec = next,
+                SpecRevision = state.Revision + 1,
+            }
+        );
         LogChanged(_logger, Job, next.SubmittedBy);
         return CreateSnapshot();
     }
+
+    private static FederatedJobState WithCaller(FederatedJobState state) =>
+        state with
+        {
+            Initiators = Initiators.AddTo(state.Initiators ?? [state.Spec!.SubmittedBy]),
+        };
 
     private static bool IsBetweenRounds(FederatedJobState state) =>
         state.Round is null || RoundTransitions.IsOver(state.RoundPhase);

@@ -7,6 +7,7 @@ using OrleansMl.Core.Work;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -28,6 +29,7 @@ internal sealed partial class FederatedJobGrain
         if (spec.Model.Start is not null)
             return spec;
 
+        Initiators.Set(state.Initiators, spec.SubmittedBy);
         try
         {
             if (
@@ -82,9 +84,12 @@ internal sealed partial class FederatedJobGrain
 
         if (next.Succeeded >= next.BudgetRounds)
         {
+            // If a failed round used the rest of the budget, the last weights have no version yet. A failed job registers them.
             await EndAsync(
                 next,
-                next.Succeeded > 0 ? FederatedJobPhase.Succeeded : FederatedJobPhase.Failed,
+                next is { Succeeded: > 0, Unversioned: false }
+                    ? FederatedJobPhase.Succeeded
+                    : FederatedJobPhase.Failed,
                 RoundDecisions.BudgetSpent(next.Spec)
             );
             return;
@@ -149,6 +154,7 @@ internal sealed partial class FederatedJobGrain
             spec.Seed == 0
                 ? (long)(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 11)
                 : RoundPlans.Seed(spec.Seed, round + ((long)_redraws << 32));
+        await _draws.RefundAsync(spec, round, cancellationToken);
         var cohort = await _draws.DrawAsync(
             spec,
             seed,
@@ -189,6 +195,18 @@ internal sealed partial class FederatedJobGrain
             state = state with { BudgetRounds = affordable };
         }
 
+        cohort = await _draws.ReserveAsync(spec, round, cohort, cancellationToken);
+        if (cohort.Members?.Count < spec.Cohort.Quorum)
+        {
+            await _draws.RefundAsync(spec, round, cancellationToken);
+            return state with
+            {
+                OpenAt = Now + RetryInterval,
+                Error =
+                    "Waiting for devices: another job has reserved the remaining privacy budget of the sampled devices.",
+            };
+        }
+
         _redraws = 0;
         var members = cohort.Members is null ? default : DeviceNumbers.Pack(cohort.Members);
         var plan = RoundPlans.Make(state, round, seed, cohort, CountLeaves(spec, cohort), Now);
@@ -200,6 +218,7 @@ internal sealed partial class FederatedJobGrain
             RoundPhase = RoundPhase.Open,
             LabelSets = cohort.LabelSets,
             Members = members,
+            IsReserved = spec.Privacy is { DeviceEpsilon: > 0 },
             Population = cohort.Population,
             Earlier =
             [

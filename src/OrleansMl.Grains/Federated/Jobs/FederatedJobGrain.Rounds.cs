@@ -160,7 +160,7 @@ internal sealed partial class FederatedJobGrain
             var failure = $"the round's model was rejected: {error.Message}";
             await EnsureCleanedUpAsync();
             await EndAsync(
-                RoundDecisions.Fail(state, RecordRound(state, RoundPhase.Failed, failure)),
+                await FailAsync(state, RecordRound(state, RoundPhase.Failed, failure)),
                 FederatedJobPhase.Failed,
                 failure
             );
@@ -282,7 +282,7 @@ internal sealed partial class FederatedJobGrain
         await EnsureCleanedUpAsync();
         LogRoundFailed(_logger, Job, state.Round!.Round, error);
 
-        var next = RoundDecisions.Fail(state, RecordRound(state, RoundPhase.Failed, error), counts);
+        var next = await FailAsync(state, RecordRound(state, RoundPhase.Failed, error), counts);
         if (counts && next.FailedRounds >= RoundDecisions.Coming(state).Stop.FailedRounds)
             await EndAsync(
                 next,
@@ -291,6 +291,28 @@ internal sealed partial class FederatedJobGrain
             );
         else
             await StartNextRoundAsync(next, cancellationToken);
+    }
+
+    /// <summary>Returns the state after a failed round, including what the round cost of the privacy budget.</summary>
+    private static async Task<FederatedJobState> FailAsync(
+        FederatedJobState state,
+        RoundRecord record,
+        bool counts = true
+    )
+    {
+        var next = RoundDecisions.Fail(state, record, counts);
+        // An amplified round is charged before its outcome is known: see QuorumSampling.
+        if (
+            !RoundDecisions.MayHaveRevealedUpdates(state)
+            && !FederatedPlanner.IsAmplified(state.Spec!)
+        )
+            return next;
+
+        var spent = await DedicatedThread.RunAsync(
+            () => FederatedPlanner.Spend(state.Spec!, state.Privacy, 1, state.Population),
+            CancellationToken.None
+        );
+        return next with { Privacy = spent, BudgetRounds = null };
     }
 
     private RoundRecord RecordRound(FederatedJobState state, RoundPhase phase, string? error)

@@ -89,7 +89,7 @@ internal sealed partial class FederatedJobGrain
         _work = work;
         _runs = runs;
         _draws = new CohortDraws(devices, projects);
-        _cleanup = new RoundCleanup(history, ledger, messages, references);
+        _cleanup = new RoundCleanup(history, ledger, messages, devices, references);
         _offers = new OfferPublisher(
             GrainFactory.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key),
             this.GetPrimaryKeyString(),
@@ -168,7 +168,14 @@ internal sealed partial class FederatedJobGrain
             ReminderPeriod,
             cancellationToken
         );
-        await CommitAsync(new FederatedJobState { Spec = spec, SubmittedAt = Now });
+        await CommitAsync(
+            new FederatedJobState
+            {
+                Spec = spec,
+                SubmittedAt = Now,
+                Initiators = Initiators.Current,
+            }
+        );
 
         LogSubmitted(_logger, Job, spec.Model.Start, spec.Strategy.Type);
         ScheduleAdvance();

@@ -156,4 +156,16 @@ internal sealed record FederatedJobState
     /// <summary>Poisson cohorts that were below the quorum and were sampled again.</summary>
     [Id(37)]
     public int ResampledCohorts { get; init; }
+
+    /// <summary>The identities of the callers who submitted, changed or resumed the job.</summary>
+    [Id(38)]
+    public IReadOnlyList<string>? Initiators { get; init; }
+
+    /// <summary>Whether the round's privacy cost was reserved from the budgets of its sampled devices.</summary>
+    [Id(39)]
+    public bool IsReserved { get; init; }
+
+    /// <summary>What the last round costs its devices; null without privacy, or if an earlier release ended the round.</summary>
+    [Id(40)]
+    public DeviceCharge? LastCharge { get; init; }
 }

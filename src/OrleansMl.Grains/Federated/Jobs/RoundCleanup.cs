@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Privacy;
+using OrleansMl.Core.Rounds;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -10,6 +11,7 @@ internal sealed class RoundCleanup(
     IRoundHistory history,
     IUpdateLedger ledger,
     ISecureMessages messages,
+    IDeviceRegistry devices,
     IArtifactReferences references
 )
 {
@@ -23,16 +25,40 @@ internal sealed class RoundCleanup(
         var job = state.Spec!.Name;
         if (state.Dropped.Count > 0)
             await references.RemoveAsync(Owner(job), state.Dropped, cancellationToken);
-        if (state.LastRound is not { } record)
-            return;
+        if (state.LastRound is { } record)
+            await CleanUpRoundAsync(state, record, keepRounds);
 
+        // A silo may have failed after it reserved budgets for a round that then never opened.
+        if (state.Spec.Privacy is not null && RoundTransitions.IsEnded(state.Phase))
+            await devices.EndReservationsAsync(job, int.MaxValue, refund: true, cancellationToken);
+    }
+
+    private async Task CleanUpRoundAsync(
+        FederatedJobState state,
+        RoundRecord record,
+        int keepRounds
+    )
+    {
+        var cancellationToken = CancellationToken.None;
+        var job = state.Spec!.Name;
         await history.PutAsync(job, record, cancellationToken);
-        if (record.Phase is RoundPhase.Done)
-            await ledger.CountAsync(job, record.Round, DeviceRho(record), cancellationToken);
-        else
-            // The round may have been abandoned while open. Fence it, so that no further update is acknowledged.
+
+        // The round may have been abandoned while open. Fence it, so that no further update is acknowledged.
+        if (record.Phase is not RoundPhase.Done)
             for (var leaf = 0; leaf < state.LastLeaves; leaf++)
                 await ledger.FenceAsync(job, record.Round, leaf, cancellationToken);
+
+        // Charge before refunding, so that other jobs never see less than a device has spent.
+        var rho = state.LastCharge?.Rho ?? DeviceRho(record);
+        if (record.Phase is RoundPhase.Done || rho > 0)
+            await ledger.CountAsync(job, record.Round, rho, cancellationToken);
+        if (state.LastCharge is { } charge)
+            await devices.EndReservationsAsync(
+                job,
+                record.Round,
+                refund: !charge.KeepsReservations,
+                cancellationToken
+            );
 
         if (state.Spec.Secure is not null)
             await messages.ForgetAsync(job, record.Round + 1, cancellationToken);
@@ -48,7 +74,7 @@ internal sealed class RoundCleanup(
     }
 
     /// <summary>
-    /// Returns the round's privacy cost per device, from the round's own noise level, since the job's may have changed.
+    /// Returns the privacy cost per device of a round that an earlier release ended, from the round's own noise level.
     /// </summary>
     private static double DeviceRho(RoundRecord record) =>
         record.Result?.Privacy is { Charges: [.., var last] } ? DeviceBudget.Rho(last.Noise) : 0;

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Federated.Privacy;
 using OrleansMl.Core.Models;
 
 namespace OrleansMl.Grains.Federated.Jobs;
@@ -84,7 +85,7 @@ internal static class RoundDecisions
     {
         var result = record.Result!;
         ArtifactId[] bases = [.. state.Bases.Append(result.Base).TakeLast(keepBases)];
-        return End(state, record) with
+        return End(state, record, isRevealed: true) with
         {
             Bases = bases,
             ServerState = result.ServerState,
@@ -115,7 +116,7 @@ internal static class RoundDecisions
         RoundRecord record,
         bool counts = true
     ) =>
-        End(state, record) with
+        End(state, record, MayHaveRevealedUpdates(state)) with
         {
             FailedRounds = state.FailedRounds + (counts ? 1 : 0),
             // Drop any artifacts that the round already produced.
@@ -128,6 +129,21 @@ internal static class RoundDecisions
                         .Where(id => id != state.ServerState && id != state.Start!.Layout),
                 ],
         };
+
+    /// <summary>Checks whether a private round that fails now may have revealed its updates, or their sum, to someone who is not trusted.</summary>
+    public static bool MayHaveRevealedUpdates(FederatedJobState state)
+    {
+        if (state.Spec!.Privacy is not { } privacy)
+            return false;
+        if (
+            privacy.Type is PrivacyKind.Local
+            || state.RoundPhase is RoundPhase.Combining or RoundPhase.Registering
+        )
+            return true;
+
+        // A masked sum can be unmasked before the round is sealed. Only the leaves' results show that it had too few updates for that.
+        return state.Spec.Secure is not null && state.Leaves.Count == 0;
+    }
 
     /// <summary>Lists the artifacts that a round's aggregation produced.</summary>
     public static IReadOnlyList<ArtifactId> Made(CombinedRound result) =>
@@ -142,10 +158,26 @@ internal static class RoundDecisions
                 .Distinct(),
         ];
 
+    private static DeviceCharge? ChargeDevices(FederatedJobState state, bool isRevealed) =>
+        state.Spec!.Privacy switch
+        {
+            null => null,
+            // The server also sees late and rejected updates, and the ledger does not record their devices.
+            { Type: PrivacyKind.Local } when state.IsReserved => new(0, KeepsReservations: true),
+            var privacy => new(
+                isRevealed ? DeviceBudget.Rho(privacy.Noise) : 0,
+                KeepsReservations: false
+            ),
+        };
+
     private static bool IsScored(FederatedSpec spec, int succeeded) =>
         spec.Evaluation is { Dataset: not null } evaluation && succeeded % evaluation.Every == 0;
 
-    private static FederatedJobState End(FederatedJobState state, RoundRecord record)
+    private static FederatedJobState End(
+        FederatedJobState state,
+        RoundRecord record,
+        bool isRevealed
+    )
     {
         var pause = Coming(state).Cohort.Pause;
         var period = (record.EndedAt - record.OpenedAt + pause).TotalSeconds;
@@ -154,6 +186,7 @@ internal static class RoundDecisions
             RoundPhase = record.Phase,
             LastRound = record,
             LastLeaves = state.Round!.Leaves,
+            LastCharge = ChargeDevices(state, isRevealed),
             Leaves = [],
             Result = null,
             Last = null,

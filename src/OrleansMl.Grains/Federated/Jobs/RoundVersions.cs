@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 
@@ -43,6 +44,7 @@ internal static class RoundVersions
                     },
                 ];
 
+        Initiators.Set(state.Initiators, spec.SubmittedBy);
         var versions = new List<ModelVersionId>();
         foreach (var (name, model) in ClusterNames.Of(spec.Model).Zip(models))
             versions.Add((await RegisterAsync(name, model)).Id);

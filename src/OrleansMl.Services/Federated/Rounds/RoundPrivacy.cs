@@ -3,7 +3,6 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Privacy;
-using OrleansMl.Core.Privacy;
 using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Services.Federated.Rounds;
@@ -27,19 +26,9 @@ internal sealed class RoundPrivacy
         Check(ask.Spec);
         (_privacy, _spec, _plan) = (privacy, ask.Spec, ask.Round);
         var poisson = _spec.Cohort.Selection is CohortSelection.Poisson;
-        // Only independent draws hide who took part, and only from those who see the sum alone.
-        var rate = poisson && IsCentral ? _spec.Cohort.Rate : 1;
         Denominator = Math.Max(1, poisson ? _spec.Cohort.Rate * ask.Population : _spec.Cohort.Size);
         _noise =
-            privacy.Noise > 0
-                ? privacy.Noise
-                : NoiseCalibration.FindNoise(
-                    privacy.Accountant,
-                    privacy.Epsilon,
-                    privacy.Delta,
-                    rate,
-                    _spec.Stop.Rounds
-                );
+            privacy.Noise > 0 ? privacy.Noise : FederatedPlanner.FindNoise(_spec).Privacy!.Noise;
         Spent = Charge(ask.Privacy, ask.Population);
     }
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Federated.Privacy;
 using OrleansMl.Core.Trust;
 using OrleansMl.Updates.Numbers;
 
@@ -57,6 +58,36 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
         var members = draw.Count == 0 ? [] : await devices.SampleAsync(draw, cancellationToken);
         return new(sets, members, population);
     }
+
+    /// <summary>
+    /// Reserves a round's cost from its members' privacy budgets, if the job limits them. Returns the cohort without the members whose
+    /// budget another job has taken since they were sampled.
+    /// </summary>
+    public async Task<Cohort> ReserveAsync(
+        FederatedSpec job,
+        int round,
+        Cohort cohort,
+        CancellationToken cancellationToken
+    )
+    {
+        if (job.Privacy is not { DeviceEpsilon: > 0 } privacy || cohort.Members is null)
+            return cohort;
+
+        var reservation = new BudgetReservation(
+            job.Name,
+            round,
+            cohort.Members,
+            DeviceBudget.Rho(privacy.Noise),
+            FederatedPlanner.MostDeviceRho(job)
+        );
+        return cohort with { Members = await devices.ReserveAsync(reservation, cancellationToken) };
+    }
+
+    /// <summary>Refunds what was reserved for a round that has not opened, also by an attempt that a silo failure interrupted.</summary>
+    public Task RefundAsync(FederatedSpec job, int round, CancellationToken cancellationToken) =>
+        job.Privacy is { DeviceEpsilon: > 0 }
+            ? devices.EndReservationsAsync(job.Name, round, refund: true, cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>How many of so many devices are drawn when each has its own chance: by the gaps between them, so that it costs as much as there are drawn.</summary>
     internal static int CountDrawn(long population, double rate, SplitMix64 random)

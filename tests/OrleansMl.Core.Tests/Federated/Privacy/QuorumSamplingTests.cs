@@ -11,7 +11,7 @@ public sealed class QuorumSamplingTests
     [InlineData(3, 0.5, 2, 0.5)]
     [InlineData(3, 0.5, 3, 1)]
     // From scipy.stats.binom.
-    [InlineData(1_000, 0.1, 100, 0.008151988199)]
+    [InlineData(1_000, 0.1, 100, 0.008192986679)]
     public void The_probability_that_one_device_completes_the_quorum_is_exact(
         int population,
         double rate,
@@ -40,16 +40,62 @@ public sealed class QuorumSamplingTests
         Assert.InRange(FederatedPlanner.CountAffordable(spec, null, 100, 1_000), 1, 50);
     }
 
-    [Fact]
-    public void A_quorum_far_below_the_cohort_size_costs_nothing()
+    [Theory]
+    [InlineData(0.5, 1)]
+    [InlineData(0.5, 3)]
+    [InlineData(0.3, 2)]
+    [InlineData(0.3, 5)]
+    [InlineData(0.8, 7)]
+    public void The_probability_is_that_of_the_least_favorable_number_of_devices_that_respond(
+        double rate,
+        int quorum
+    )
     {
-        var spec = Job("rdp", quorum: 30);
+        // Enumerates every cohort. Device 0 is the given one, and the first few devices respond.
+        const int Population = 12;
+        var opened = Enumerable
+            .Range(0, 1 << Population)
+            .Where(cohort => int.PopCount(cohort) >= quorum)
+            .ToList();
+        double Weigh(int cohort) =>
+            Math.Pow(rate, int.PopCount(cohort))
+            * Math.Pow(1 - rate, Population - int.PopCount(cohort));
+
+        var worst = Enumerable
+            .Range(1, Population)
+            .Max(responsive =>
+                opened
+                    .Where(cohort =>
+                        cohort % 2 == 1 && int.PopCount(cohort % (1 << responsive)) == quorum
+                    )
+                    .Sum(Weigh)
+            );
 
         Assert.Equal(
-            FederatedPlanner.Spend(spec, null, 100).Epsilon,
-            FederatedPlanner.Spend(spec, null, 100, population: 1_000).Epsilon,
-            1e-6
+            worst / opened.Sum(Weigh),
+            QuorumSampling.GetUnamplifiedProbability(Population, rate, quorum),
+            1e-12
         );
+    }
+
+    [Theory]
+    [InlineData("rdp")]
+    [InlineData("pld")]
+    public void Calibrated_noise_affords_all_rounds_including_the_cost_of_the_quorum(
+        string accountant
+    )
+    {
+        var job = Job(accountant, quorum: 50);
+
+        var spec = FederatedPlanner.FindNoise(
+            job with
+            {
+                Privacy = job.Privacy! with { Noise = 0 },
+            }
+        );
+
+        Assert.InRange(FederatedPlanner.Spend(spec, null, 100, 1_000).Epsilon, 8.8, 9);
+        Assert.InRange(FederatedPlanner.Spend(job, null, 100, 1_000).Epsilon, 11, 13.3);
     }
 
     private static FederatedSpec Job(string accountant, int quorum) =>
