@@ -1,11 +1,13 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Debugging;
@@ -35,22 +37,26 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     private readonly IDatasetReader _reader;
     private readonly TimeProvider _time;
     private readonly TorchTrainingOptions _options;
+    private readonly IInferenceEngine? _reference;
     private readonly TableCache _tables = new();
 
     /// <summary>Makes the engine; LibTorch is loaded by the first training.</summary>
     /// <param name="reader">Reads the dataset's shards.</param>
     /// <param name="time">For seconds of training and between checkpoints.</param>
     /// <param name="options">Limits; null: the defaults.</param>
+    /// <param name="reference">The serving engine, which the graph interpreter is compared with. Imported graphs cannot be trained without it.</param>
     public TorchTrainingEngine(
         IDatasetReader reader,
         TimeProvider time,
-        TorchTrainingOptions? options = null
+        TorchTrainingOptions? options = null,
+        IInferenceEngine? reference = null
     )
     {
         ArgumentNullException.ThrowIfNull(reader);
         ArgumentNullException.ThrowIfNull(time);
         _reader = reader;
         _time = time;
+        _reference = reference;
         _options = options ?? new TorchTrainingOptions();
         _options.Validate();
     }
@@ -126,6 +132,10 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         ITrainingEvents? events
     )
     {
+        // Planning may run an imported graph.
+        if (job.Start?.GraphSignature is not null)
+            torch.set_num_threads(job.Threads);
+
         var plan = TrainingPlanner.Plan(
             job.Config,
             job.Dataset,
@@ -173,7 +183,10 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         var batcher = new Lazy<MicroBatcher>(() =>
         {
             torch.set_num_threads(Math.Max(job.Threads, plan.Trainer.Threads));
-            return new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward);
+            return new MicroBatcher(_options.OpenDevice(job.Device), _options.AfterForward)
+            {
+                Pulse = observer.OnActivity,
+            };
         });
         var isFitted =
             plan is { Online: null, Privacy: null }
@@ -195,6 +208,15 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         using var placement = new TablePlacement(job, plan, BudgetOf(job), observer);
         var loader = new TableLoader(_reader, placement);
         Directory.CreateDirectory(job.ScratchDirectory);
+        var preflight = plan.Model.Graph is null
+            ? null
+            : new GraphPreflight(job, plan, BudgetOf(job), batcher.Value.Device);
+        preflight?.CheckWeights();
+        plan = plan with { Notes = [.. plan.Notes, .. preflight?.Notes ?? []] };
+
+        // Online training has no rows yet, and an error about private rows might reveal them.
+        if (preflight is not null && plan is not { Online: null, Privacy: null })
+            CheckGraph(SyntheticRows.Load(plan.Model));
         if (plan.Privacy is not null)
             return new PrivateTraining(job, plan, _reader, placement, observer).Run(
                 _time,
@@ -223,7 +245,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds, record);
         if (job.Part.Follows)
         {
-            ((Trainer)trainer).Follow(rounds!);
+            trainer.Follow(rounds!);
             return new TrainingOutcome
             {
                 Progress = trainer.Progress,
@@ -240,11 +262,9 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             return new TrainingOutcome
             {
                 HandedOver = true,
-                Paused = trainer is FittedTraining { IsPaused: true },
-                Evaluations = trainer is FittedTraining { IsPaused: true }
-                    ? trainer.Evaluate()
-                    : [],
-                FoldScores = (trainer as FittedTraining)?.FoldScores ?? [],
+                Paused = trainer.IsPaused,
+                Evaluations = trainer.IsPaused ? trainer.Evaluate() : [],
+                FoldScores = trainer.FoldScores,
                 Progress = trainer.Progress,
                 TrainingSeconds = trainer.Seconds,
             };
@@ -258,9 +278,9 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             WeightsPath = There(files.WeightsPath),
             GoldenPath = There(files.GoldenPath),
             HeldOutPath = There(files.HeldOutPath),
-            FitsInParallel = trainer is FittedTraining { FitsInParallel: true },
-            Length = (trainer as FittedTraining)?.Length ?? 0,
-            FoldScores = (trainer as FittedTraining)?.FoldScores ?? [],
+            FitsInParallel = trainer.FitsInParallel,
+            Length = trainer.Length,
+            FoldScores = trainer.FoldScores,
             Signature = PlanSignature.Of(trainer.Model),
             Evaluations = evaluations,
             Progress = trainer.Progress,
@@ -313,6 +333,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                     )
                 )
             );
+            CheckGraph(tables);
             var quiet = new QuietObserver(observer, () => NetworkTrainer.Nothing);
             diagnosis?.Inspect(
                 part,
@@ -320,6 +341,19 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 new NetworkTrainer(job, quiet, _time, () => batcher.Value, record)
             );
             return tables;
+        }
+
+        // One check per run is enough, so resumed attempts and followers skip it.
+        void CheckGraph(TrainingTables tables)
+        {
+            if (job is { ResumeFrom: null, Part.Follows: false })
+                preflight?.CheckRows(
+                    tables,
+                    _reference
+                        ?? throw new InvalidOperationException(
+                            "Training an imported graph needs a reference engine."
+                        )
+                );
         }
 
         TrainingTables LoadOnce(TrainingPlan part) =>

@@ -1,8 +1,12 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Data;
+using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Worker.Operations;
@@ -31,12 +35,21 @@ using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, c => c
 
 await using var services = new ServiceCollection()
     .AddSingleton(TimeProvider.System)
+    .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
     .AddOrleansMlData()
+    // The reference for imported graphs runs once per training, so its speed is of no interest.
+    .AddOnnxEngine(options =>
+        (options.TimedCalls, options.LoadTimeout) = (1, TimeSpan.FromMinutes(10))
+    )
     .BuildServiceProvider();
 
 // One engine does all jobs of the process, because it keeps a search's table from trial to trial.
 var engine = new Lazy<TorchTrainingEngine>(() =>
-    new(services.GetRequiredService<IDatasetReader>(), services.GetRequiredService<TimeProvider>())
+    new(
+        services.GetRequiredService<IDatasetReader>(),
+        services.GetRequiredService<TimeProvider>(),
+        reference: services.GetRequiredService<IInferenceEngine>()
+    )
 );
 return new WorkerHost(() => engine.Value, TimeProvider.System, WorkerProcessControl.Exit).Run(
     socketPath

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The model version from which a run warm-starts. The warm-start version is resolved when the run is submitted.</summary>
@@ -13,7 +15,7 @@ public sealed record TrainingStart
     [Id(1)]
     public required Artifacts.ArtifactId Onnx { get; init; }
 
-    /// <summary>The weights of the model version from which the run warm-starts.</summary>
+    /// <summary>The weights of the model version from which the run warm-starts. For an imported version, this is its ONNX file.</summary>
     [Id(2)]
     public required Artifacts.ArtifactId Weights { get; init; }
 
@@ -38,4 +40,9 @@ public sealed record TrainingStart
     /// </summary>
     [Id(12)]
     public bool KeepsInputTypes { get; init; }
+
+    /// <summary>The version's signature, if the run trains its ONNX graph. Null if the version is a network or trees that a configuration describes.</summary>
+    [Id(13)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Models.ModelSignature? GraphSignature { get; init; }
 }

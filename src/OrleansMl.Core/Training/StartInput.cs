@@ -11,7 +11,7 @@ public sealed record StartInput
     /// <summary>An ONNX file that holds the plan of its network.</summary>
     public required string OnnxPath { get; init; }
 
-    /// <summary>Its weights, safetensors.</summary>
+    /// <summary>Its weights, safetensors; empty for an imported version.</summary>
     public required string WeightsPath { get; init; }
 
     /// <summary>What it was trained on; null: not known.</summary>
@@ -25,4 +25,7 @@ public sealed record StartInput
 
     /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>
     public bool KeepsInputTypes { get; init; }
+
+    /// <summary>The version's signature if its ONNX graph itself is trained; null for a configured model.</summary>
+    public Contracts.Models.ModelSignature? GraphSignature { get; init; }
 }

@@ -16,7 +16,7 @@ namespace OrleansMl.Engines.Torch.Attacks;
 /// <param name="device">The network's device.</param>
 /// <param name="pulse">Called for each pass through the network.</param>
 internal sealed class GradientAttack(
-    Network network,
+    TrainableModel network,
     int output,
     IReadOnlyDictionary<string, PerturbationRange> ranges,
     torch.Device device,

@@ -48,7 +48,7 @@ internal sealed class PerturbedBatch
     /// <param name="size">The step, as a fraction of ε.</param>
     /// <returns>The outputs before the step.</returns>
     public IReadOnlyList<torch.Tensor> Ascend(
-        Network network,
+        TrainableModel network,
         Func<IReadOnlyList<torch.Tensor>, torch.Tensor> loss,
         double size
     )

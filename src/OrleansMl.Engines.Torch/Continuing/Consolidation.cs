@@ -1,3 +1,4 @@
+using OrleansMl.Core.Training;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
@@ -16,11 +17,11 @@ internal sealed class Consolidation : IDisposable
 
     /// <summary>Measures what the rows need of the network as it is.</summary>
     public Consolidation(
-        Network network,
+        TrainableModel network,
         SplitTable rows,
         double strength,
         torch.Device device,
-        CancellationToken stop
+        ITrainingObserver observer
     )
     {
         _strength = strength;
@@ -45,7 +46,8 @@ internal sealed class Consolidation : IDisposable
         }
         for (var row = 0; row < rows.Rows; row++)
         {
-            stop.ThrowIfCancellationRequested();
+            observer.Stop.ThrowIfCancellationRequested();
+            observer.OnActivity();
             using var scope = torch.NewDisposeScope();
             var batch = assembler.Assemble([row]).To(device);
             loss.Of(network.Forward(batch, training: false), batch).backward();

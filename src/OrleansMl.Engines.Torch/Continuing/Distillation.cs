@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
@@ -15,18 +16,18 @@ internal sealed class Distillation : IDisposable
     /// <summary>Softens answers, so that classes which are hardly likely tell something too.</summary>
     private const double Temperature = 2;
 
-    private readonly Network _teacher;
+    private readonly TrainableModel _teacher;
     private readonly double _weight;
     private readonly List<(int Head, torch.Tensor? Known)> _heads = [];
 
     /// <summary>Keeps the network's weights as they are now.</summary>
-    public Distillation(Network network, Continuation continuation, torch.Device device)
+    public Distillation(TrainableModel network, TrainingPlan training, torch.Device device)
     {
+        var continuation = training.Continuation!;
         _weight = continuation.Distillation;
         var plan = network.Plan;
-        var parameters = NetworkParameters.Initialize(plan, seed: 0, device);
-        parameters.Set(network.Parameters.ToArrays());
-        _teacher = new Network(plan, parameters);
+        _teacher = TrainableModel.Create(training, device);
+        _teacher.Parameters.Set(network.Parameters.ToArrays());
         using var scope = torch.NewDisposeScope();
         for (var i = 0; i < plan.Heads.Count; i++)
         {
@@ -49,7 +50,7 @@ internal sealed class Distillation : IDisposable
 
     public void Dispose()
     {
-        _teacher.Parameters.Dispose();
+        _teacher.Dispose();
         foreach (var (_, known) in _heads)
             known?.Dispose();
     }

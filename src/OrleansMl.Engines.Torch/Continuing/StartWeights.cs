@@ -3,6 +3,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Updates.Safetensors;
 
@@ -20,6 +21,35 @@ internal static class StartWeights
     {
         if (start is null)
             return null;
+        var version = start.GraphSignature is { } signature
+            ? ReadGraph(start, signature)
+            : ReadPlan(start);
+        return version with
+        {
+            TrainedUntil = start.TrainedUntil,
+            IsCrossValidated = start.IsCrossValidated,
+            KeepsInputTypes = start.KeepsInputTypes,
+        };
+    }
+
+    private static ModelStart ReadGraph(StartInput start, Contracts.Models.ModelSignature signature)
+    {
+        var version = GraphStart.Read(start.Version, start.OnnxPath, signature, start.Dataset);
+        var source = version.Graph!.Source;
+        Dictionary<string, IReadOnlyList<long>> shapes = [];
+        return version with
+        {
+            Graph = version.Graph with
+            {
+                Measure = (inputs, tensor) =>
+                    shapes.GetValueOrDefault(tensor)
+                    ?? (shapes[tensor] = GraphFeed.MeasureRow(source, inputs, tensor)),
+            },
+        };
+    }
+
+    private static ModelStart ReadPlan(StartInput start)
+    {
         using var onnx = File.OpenRead(start.OnnxPath);
         return new ModelStart(
             start.Version,
@@ -28,24 +58,36 @@ internal static class StartWeights
                     $"The network of {start.Version} was saved by a newer release of OrleansMl. Upgrade to that release to warm-start from this version."
                 ),
             start.Dataset
-        )
-        {
-            TrainedUntil = start.TrainedUntil,
-            IsCrossValidated = start.IsCrossValidated,
-            KeepsInputTypes = start.KeepsInputTypes,
-        };
+        );
     }
 
     /// <summary>Puts the version's weights into a network that was just drawn.</summary>
     /// <returns>All its arrays.</returns>
     public static IReadOnlyList<float[]> Set(
-        NetworkParameters parameters,
+        TrainableModel model,
         Continuation continuation,
         string path
     )
     {
-        var file = SafetensorsFile.Read(path);
+        var parameters = model.Parameters;
         var arrays = parameters.ToArrays();
+        if (continuation.Start.Graph is { } graph)
+        {
+            // A graph's own weights were loaded with it.
+            var replaced = GraphStartWeights.Read(model.Plan, graph.Source);
+            foreach (
+                var (parameter, array) in parameters
+                    .All.Zip(arrays)
+                    .Where(pair => replaced.ContainsKey(pair.First.Spec.Name))
+            )
+            {
+                continuation.Weights.Apply([parameter.Spec], [array], name => replaced[name]);
+                parameter.Set(array);
+            }
+            return arrays;
+        }
+
+        var file = SafetensorsFile.Read(path);
         continuation.Weights.Apply(
             [.. parameters.All.Select(parameter => parameter.Spec)],
             arrays,
@@ -68,7 +110,11 @@ internal static class StartWeights
     {
         var arrays = start.ToList();
         var specs = ParameterNames.Of(plan);
-        foreach (var head in plan.Heads.Where(head => head.Type is FeatureType.Category))
+        foreach (
+            var head in plan.Heads.Where(head =>
+                head is { Type: FeatureType.Category, Layers.Count: > 0 }
+            )
+        )
         {
             var last = ParameterNames.Layer(ParameterNames.Head(head.Name), head.Layers.Count - 1);
             var bias = ParameterNames.Parameter(last, ParameterNames.Bias);

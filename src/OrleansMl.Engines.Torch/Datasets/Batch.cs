@@ -25,6 +25,17 @@ internal sealed record Batch(
             tensor.Dispose();
     }
 
+    /// <summary>Returns a view of some rows.</summary>
+    public Batch Slice(int start, int rows) =>
+        new(
+            rows,
+            [.. Features.Select(tensor => tensor.narrow(0, start, rows))],
+            [.. Targets.Select(tensor => tensor.narrow(0, start, rows))]
+        )
+        {
+            Probabilities = [.. Probabilities.Select(tensor => tensor?.narrow(0, start, rows))],
+        };
+
     /// <summary>The batch on another device; itself on the processor.</summary>
     public Batch To(torch.Device device) =>
         device.type == DeviceType.CPU

@@ -2,14 +2,24 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>Keeps the first rows of a split as a caller of the served model would send them.</summary>
 internal sealed class RawInputRecorder(ModelPlan plan, int rows)
 {
+    private const long MaxGraphValues = 1 << 18;
+
     private readonly List<MemoryStream> _data = [.. plan.Inputs.Select(_ => new MemoryStream())];
     private int _recorded;
+
+    /// <summary>Returns how many of at most <paramref name="most"/> rows to keep. A graph's rows can be large, and they are sent to every serving silo.</summary>
+    public static int RowsFor(ModelPlan plan, int most) =>
+        plan.Graph is null
+            ? most
+            : (int)
+                Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, most);
 
     /// <summary>Whether it has all the rows that it wants.</summary>
     public bool Full => _recorded >= rows;
@@ -23,11 +33,13 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
     }
 
     /// <summary>The model's inputs.</summary>
-    public IReadOnlyList<InferenceTensor> ToTensors() =>
+    public IReadOnlyList<InferenceTensor> ToTensors()
+    {
+        List<InferenceTensor> features =
         [
-            .. PlanSignature
-                .Of(plan)
-                .Inputs.Select(
+            .. plan
+                .Inputs.Select(PlanSignature.Input)
+                .Select(
                     (input, i) =>
                         new InferenceTensor
                         {
@@ -38,6 +50,8 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
                         }
                 ),
         ];
+        return plan.Graph is { } graph ? GraphRequest.Of(graph, features) : features;
+    }
 
     private static byte[] Bytes(InputPlan input, ColumnBatch column, int row)
     {

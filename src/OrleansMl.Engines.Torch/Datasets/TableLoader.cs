@@ -88,7 +88,10 @@ internal sealed class TableLoader(
             )
             .ToArray();
         var rawSplit = Math.Max(0, Array.FindLastIndex(Known(plan, dataset, rows), r => r > 0));
-        var raw = new RawInputRecorder(plan, (int)Math.Min(RawRows, rows[rawSplit]));
+        var raw = new RawInputRecorder(
+            plan,
+            (int)Math.Min(RawInputRecorder.RowsFor(plan, RawRows), rows[rawSplit])
+        );
         var filler = new TableFiller(
             plan,
             dataset.Id,

@@ -17,6 +17,10 @@ internal static class InputChecks
     /// <summary>Returns at most one finding of each kind.</summary>
     public static IReadOnlyList<TrainingFinding> Run(TrainingPlan plan, SplitTable rows)
     {
+        // An imported graph decides the scale of its inputs, and its masks and token types are often constant.
+        if (plan.Model.Graph is not null)
+            return [];
+
         var inputs = InputSlice.Of(plan.Model, rows);
         var constant = FindConstant(inputs, rows.Rows);
         List<TrainingFinding> findings = [];

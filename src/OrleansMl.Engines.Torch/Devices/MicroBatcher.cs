@@ -21,6 +21,9 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
     /// <summary>The networks' device.</summary>
     public torch.Device Device => device;
 
+    /// <summary>Called after each forward pass. A large model may need longer for one epoch's evaluation than a worker may stay silent.</summary>
+    public Action? Pulse { get; init; }
+
     /// <summary>Whether batches always run whole and on the CPU, so that a training step need not go through this class.</summary>
     public bool IsPlainCpu => device.type == DeviceType.CPU && afterForward is null;
 
@@ -76,7 +79,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
     /// <param name="seed">The seed for dropout, or null if the network has none.</param>
     /// <param name="objective">Computes the loss to report and the cost to minimize from the outputs for the whole batch.</param>
     public (torch.Tensor Loss, IReadOnlyList<torch.Tensor> Outputs) Backward(
-        Network network,
+        TrainableModel network,
         Batch batch,
         long? seed,
         Func<IReadOnlyList<torch.Tensor>, (torch.Tensor Loss, torch.Tensor Cost)> objective
@@ -148,6 +151,7 @@ internal sealed class MicroBatcher(torch.Device device, Action<long>? afterForwa
 
     private T Observe<T>(Batch part, T result)
     {
+        Pulse?.Invoke();
         afterForward?.Invoke(SizeOf(part));
         return result;
     }

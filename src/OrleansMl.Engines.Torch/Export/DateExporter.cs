@@ -1,6 +1,7 @@
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
-using static OrleansMl.Engines.Torch.Export.GraphWriter;
+using static OrleansMl.Core.Graphs.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;
 

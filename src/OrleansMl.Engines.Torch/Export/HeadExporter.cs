@@ -1,9 +1,10 @@
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
-using static OrleansMl.Engines.Torch.Export.GraphWriter;
+using static OrleansMl.Core.Graphs.GraphWriter;
 
 namespace OrleansMl.Engines.Torch.Export;
 
@@ -146,9 +147,14 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
             [Integer("axis", 1)]
         );
         var isPositive = graph.Node("Greater", [Column(probability), Threshold(head)]);
+
+        // An imported graph's opset may be older than Where.
         var index = graph.Node(
-            "Where",
-            [isPositive, graph.Integers(positive), graph.Integers(1 - positive)]
+            "Gather",
+            [
+                graph.Integers(1 - positive, positive),
+                graph.Cast(isPositive, TensorProto.Types.DataType.Int64),
+            ]
         );
         graph.Node("Gather", [Labels(head), index], [Integer("axis", 0)], head.Name);
     }

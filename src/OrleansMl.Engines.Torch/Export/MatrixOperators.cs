@@ -1,4 +1,5 @@
-using static OrleansMl.Engines.Torch.Export.GraphWriter;
+using OrleansMl.Core.Graphs;
+using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;

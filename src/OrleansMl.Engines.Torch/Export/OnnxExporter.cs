@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -44,6 +45,12 @@ internal static class OnnxExporter
     /// <exception cref="ArgumentException">A parameter is missing.</exception>
     public static void Write(IReadOnlyList<TrainedModelParameters> models, Stream destination)
     {
+        if (models is [{ Graph: not null } imported])
+        {
+            GraphExporter.Write(imported, destination);
+            return;
+        }
+
         var plan = models[0].Plan;
         var bytes = models
             .SelectMany(trained => trained.Parameters)
@@ -76,8 +83,8 @@ internal static class OnnxExporter
             );
 
         var signature = PlanSignature.Of(plan);
-        model.Graph.Input.AddRange(signature.Inputs.Select(ValueInfo));
-        model.Graph.Output.AddRange(signature.Outputs.Select(ValueInfo));
+        model.Graph.Input.AddRange(signature.Inputs.Select(tensor => ValueInfo(tensor)));
+        model.Graph.Output.AddRange(signature.Outputs.Select(tensor => ValueInfo(tensor)));
         var graph = new GraphWriter(model.Graph);
         var heads = new HeadExporter(graph, plan.Heads);
         if (models.Count == 1)
@@ -162,14 +169,17 @@ internal static class OnnxExporter
             );
     }
 
-    private static ValueInfoProto ValueInfo(TensorSignature tensor)
+    /// <summary>Declares a tensor.</summary>
+    /// <param name="tensor">Its name, datatype and shape.</param>
+    /// <param name="nameBatch">Whether the open dimension gets a name, which in an imported graph might already mean something else.</param>
+    public static ValueInfoProto ValueInfo(TensorSignature tensor, bool nameBatch = true)
     {
         var shape = new TensorShapeProto();
         foreach (var dimension in tensor.Shape)
             shape.Dim.Add(
-                dimension < 0
-                    ? new TensorShapeProto.Types.Dimension { DimParam = "N" }
-                    : new TensorShapeProto.Types.Dimension { DimValue = dimension }
+                dimension >= 0 ? new TensorShapeProto.Types.Dimension { DimValue = dimension }
+                : nameBatch ? new TensorShapeProto.Types.Dimension { DimParam = "N" }
+                : new TensorShapeProto.Types.Dimension()
             );
         return new ValueInfoProto
         {

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Trees;
 
@@ -14,6 +15,9 @@ internal sealed record TrainedModelParameters(
     /// <summary>Trees by output.</summary>
     public IReadOnlyDictionary<string, HeadTrees> Trees { get; init; } =
         new Dictionary<string, HeadTrees>();
+
+    /// <summary>The imported graph that the arrays belong to; null for a configured model.</summary>
+    public TrainableGraph? Graph { get; init; }
 
     /// <summary>How much its answers count beside those of others.</summary>
     public double Weight { get; init; } = 1;

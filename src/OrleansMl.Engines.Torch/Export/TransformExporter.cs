@@ -1,5 +1,6 @@
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
-using static OrleansMl.Engines.Torch.Export.GraphWriter;
+using static OrleansMl.Core.Graphs.GraphWriter;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
 namespace OrleansMl.Engines.Torch.Export;

@@ -13,22 +13,24 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
 
     public double Length => epochs;
 
-    public TrainedModelParameters Trained =>
-        new(training.Network.Plan, training.Network.Parameters.ToNamed());
+    public TrainedModelParameters Trained => training.Network.Export();
 
     public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows)
     {
         var network = training.Network;
         var heads = network.Plan.Heads;
+        var batchRows = network.Plan.Graph is null
+            ? BatchRows
+            : training.Config.EvaluationBatchSize;
         var values = heads.Select(_ => new List<float>(rows)).ToArray();
         var classes = heads.Select(_ => new List<int>()).ToArray();
         using var noGradient = torch.no_grad();
         using var assembler = new BatchAssembler(table, network.Plan);
-        for (var start = first; start < first + rows; start += BatchRows)
+        for (var start = first; start < first + rows; start += batchRows)
         {
             using var scope = torch.NewDisposeScope();
             var batch = Enumerable
-                .Range(start, Math.Min(BatchRows, first + rows - start))
+                .Range(start, Math.Min(batchRows, first + rows - start))
                 .ToArray();
             var outputs = training.Batcher.Infer(
                 assembler.Assemble(batch).To(training.Device),

@@ -47,7 +47,12 @@ internal sealed class MemberFits : IDisposable
             job.Cores,
             (job.MemoryLimitBytes ?? long.MaxValue) / members.Max(BytesOf)
         );
-        var threads = _rows.All(NetworkTrainer.IsSmall) ? (int)Math.Clamp(cores, 1, MaxThreads) : 1;
+        // An imported graph may fill the memory on its own.
+        var threads =
+            _rows.All(NetworkTrainer.IsSmall)
+            && members.All(member => member.Plan.Model.Graph is null)
+                ? (int)Math.Clamp(cores, 1, MaxThreads)
+                : 1;
         _queue = new FitQueue(observer, threads);
         _queuedTrainer = trainer.ForAnyThread(_queue.Observer);
 

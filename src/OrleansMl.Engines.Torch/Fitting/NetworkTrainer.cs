@@ -118,6 +118,6 @@ internal sealed class NetworkTrainer(
             ? new KernelTrainer(part, alone, tables, observer, time, batcher())
             : new Trainer(part, alone, tables, observer, time, batcher(), record: record);
         training.Run();
-        return new FittedNetwork(training, (training as Trainer)?.BestEpoch ?? 1);
+        return new FittedNetwork(training, training.BestEpoch);
     }
 }

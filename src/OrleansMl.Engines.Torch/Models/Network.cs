@@ -5,8 +5,8 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Models;
 
-/// <summary>A plan that runs: encoders side by side, the combiner, the heads.</summary>
-internal sealed class Network
+/// <summary>A configured network: encoders side by side, the combiner, and the heads.</summary>
+internal sealed class Network : TrainableModel
 {
     private readonly IReadOnlyList<(LayerStep Encoder, bool Image)> _groups;
     private readonly LayerStep _combiner;
@@ -19,9 +19,8 @@ internal sealed class Network
         ActivationObserver? activations = null,
         LayerWrapper? wrap = null
     )
+        : base(plan, parameters)
     {
-        Plan = plan;
-        Parameters = parameters;
         var compiler = new LayerCompiler(parameters, activations, wrap);
         _groups =
         [
@@ -46,22 +45,15 @@ internal sealed class Network
         ];
     }
 
-    /// <summary>What it was made from.</summary>
-    public ModelPlan Plan { get; set; }
+    /// <inheritdoc/>
+    public override bool HasDropout => Plan.HasDropout();
 
-    /// <summary>Its state.</summary>
-    public NetworkParameters Parameters { get; }
-
-    /// <summary>A tensor a head: logits N×C for a category, N×W for what pictures are compared by, N×1 for the others.</summary>
-    public IReadOnlyList<torch.Tensor> Forward(Batch batch, bool training) =>
-        Heads(Combine(batch, training), training);
-
-    /// <summary>Applies the heads to the trunk's output.</summary>
-    public IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training) =>
+    /// <inheritdoc/>
+    public override IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training) =>
         [.. _heads.Select(head => head(combined, training))];
 
-    /// <summary>The same as the exported graph has it: a representation is what its head gets.</summary>
-    public IReadOnlyList<torch.Tensor> Answer(Batch batch)
+    /// <summary>Returns the outputs as the exported model has them: a representation is its head's input.</summary>
+    public override IReadOnlyList<torch.Tensor> Answer(Batch batch)
     {
         var combined = Combine(batch, training: false);
         return
@@ -76,7 +68,7 @@ internal sealed class Network
     }
 
     /// <summary>Runs the trunk: the encoders and the combiner.</summary>
-    public torch.Tensor Combine(Batch batch, bool training)
+    public override torch.Tensor Combine(Batch batch, bool training)
     {
         var encoded = new torch.Tensor[_groups.Count];
         for (var i = 0; i < encoded.Length; i++)

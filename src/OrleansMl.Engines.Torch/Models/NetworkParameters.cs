@@ -33,7 +33,16 @@ internal sealed class NetworkParameters : IDisposable
     /// Makes a network's first state from a seed: weights and biases of linear layers and convolutions uniform within
     /// ±1/√inputs (torch's default), embeddings normal, normalizations 1 and 0.
     /// </summary>
-    public static NetworkParameters Initialize(ModelPlan plan, long seed, torch.Device device)
+    /// <param name="plan">The model.</param>
+    /// <param name="seed">The run's seed.</param>
+    /// <param name="device">Where the arrays are kept.</param>
+    /// <param name="given">Creates the arrays that no layer of the plan describes, by name.</param>
+    public static NetworkParameters Initialize(
+        ModelPlan plan,
+        long seed,
+        torch.Device device,
+        IReadOnlyDictionary<string, Func<torch.Tensor>>? given = null
+    )
     {
         using var generator = SharedGenerator.Lock.EnterScope();
         torch.manual_seed(
@@ -47,7 +56,12 @@ internal sealed class NetworkParameters : IDisposable
             .Of(plan)
             .Select(spec =>
             {
-                var tensor = initializer.Make(spec).to(device).detach();
+                using var inner = torch.NewDisposeScope();
+                var tensor = (
+                    given?.GetValueOrDefault(spec.Name)?.Invoke() ?? initializer.Make(spec)
+                )
+                    .to(device)
+                    .detach();
                 tensor.requires_grad = spec.Trained;
                 tensor.DetachFromDisposeScope();
                 return new NetworkParameter(spec, tensor);

@@ -17,7 +17,7 @@ internal static class NeutralValues
     /// <param name="isWhole">Whether they are all; else other slots may have seen what isn't among them.</param>
     /// <param name="inherited">The weights that a warm start reused, which were trained on other rows too; null without a warm start.</param>
     public static void Set(
-        Network network,
+        TrainableModel network,
         SplitTable train,
         bool isWhole,
         WeightTransfer? inherited

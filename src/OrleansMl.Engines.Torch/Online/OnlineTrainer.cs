@@ -55,6 +55,8 @@ internal sealed class OnlineTrainer : TrainingAttempt
     {
         (_job, _plan, _config, _events, _tables) = (job, plan, plan.Online!, events, tables);
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
+        if (plan.Continuation is { Rates: var rates })
+            _optimizer.SetShares(name => rates.Of(name, epoch: 1));
         _meter = new StepMeter(plan.Model.Heads);
         _baseline = new OnlineBaseline(plan.Model.Heads);
         _past = new PastWeights(Network, Evaluate);

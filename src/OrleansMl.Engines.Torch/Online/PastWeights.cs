@@ -9,7 +9,7 @@ namespace OrleansMl.Engines.Torch.Online;
 /// would have been clearly better, what was learnt since was wrong, and they are taken again. Where they are no better any more, the world
 /// has changed, and after some windows they are forgotten.
 /// </summary>
-internal sealed class PastWeights(Network network, Func<SplitTable, ModelMetrics> evaluate)
+internal sealed class PastWeights(TrainableModel network, Func<SplitTable, ModelMetrics> evaluate)
 {
     /// <summary>Standard errors by which a window must be worse: chance alone gives so much in one of some hundred.</summary>
     private const double Errors = 2.5;

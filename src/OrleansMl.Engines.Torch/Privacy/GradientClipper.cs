@@ -6,8 +6,8 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Privacy;
 
-/// <summary>Sums the gradients of a batch's examples, each clipped to a maximum norm, with one forward and one backward pass.</summary>
-internal sealed class GradientClipper
+/// <summary>Clips the gradients of a configured network's examples with one forward and one backward pass per batch.</summary>
+internal sealed class GradientClipper : IGradientClipper
 {
     private readonly List<(
         string Name,
@@ -26,10 +26,7 @@ internal sealed class GradientClipper
         double clipNorm
     ) => (_network, _loss, _clipNorm) = (new Network(plan, parameters, wrap: Tap), loss, clipNorm);
 
-    /// <summary>Adds the clipped gradients of a batch's first rows to the sums. The remaining rows are padding.</summary>
-    /// <param name="batch">A batch on the network's device.</param>
-    /// <param name="rows">The number of rows that count.</param>
-    /// <param name="sums">A tensor for each parameter that is not frozen, by name.</param>
+    /// <inheritdoc/>
     public void Accumulate(Batch batch, int rows, IReadOnlyDictionary<string, torch.Tensor> sums)
     {
         using var scope = torch.NewDisposeScope();

@@ -22,7 +22,7 @@ internal sealed class NoisyGradients : IDisposable
     private readonly SecureRandom _random = new();
     private readonly Contracts.Privacy.PrivacyGuarantee _guarantee;
     private readonly NetworkParameters _parameters;
-    private readonly GradientClipper _clipper;
+    private readonly IGradientClipper _clipper;
     private readonly BatchAssembler _batches;
     private readonly torch.Device _device;
     private readonly int _rows;
@@ -30,19 +30,22 @@ internal sealed class NoisyGradients : IDisposable
     public NoisyGradients(
         TrainingPlan plan,
         SplitTable train,
-        NetworkParameters parameters,
+        TrainableModel model,
         HeadLoss loss,
         torch.Device device
     )
     {
         (_guarantee, _parameters, _device, _rows) = (
             plan.Privacy!.Guarantee,
-            parameters,
+            model.Parameters,
             device,
             train.Rows
         );
         ExpectedRows = _guarantee.SamplingRate * plan.Privacy.Length.Rows;
-        _clipper = new GradientClipper(plan.Model, parameters, loss, _guarantee.ClipNorm);
+        _clipper =
+            model is Network
+                ? new GradientClipper(plan.Model, _parameters, loss, _guarantee.ClipNorm)
+                : new ExampleClipper(model, loss, _guarantee.ClipNorm);
         // With a known seed, one more row would predictably shift the augmentation and dropout of the rows behind it.
         _batches = new BatchAssembler(
             train,

@@ -13,7 +13,7 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Privacy;
 
 /// <summary>Collects a network's results on held-out rows of a private dataset.</summary>
-internal sealed class PrivateEvaluator(Network network, MicroBatcher batcher, int batchSize)
+internal sealed class PrivateEvaluator(TrainableModel network, MicroBatcher batcher, int batchSize)
 {
     /// <summary>Predicts all rows of a table, which may be empty.</summary>
     public PrivateMetrics Score(SplitTable table, ITrainingObserver observer)

@@ -47,7 +47,7 @@ internal sealed class PrivateTrainer : TrainingAttempt
             job.Dataset.Policy is not null
         );
         _optimizer = Optimizer.Create(Config, Network.Parameters, Device);
-        _gradients = new NoisyGradients(plan, tables.Train, Network.Parameters, Loss, Device);
+        _gradients = new NoisyGradients(plan, tables.Train, Network, Loss, Device);
         if (job.ResumeFrom is { } path)
             Restore(TrainingCheckpoint.Read(path, plan.Model, _optimizer.Slots, Fingerprint));
     }
@@ -72,6 +72,7 @@ internal sealed class PrivateTrainer : TrainingAttempt
         while (_step < Length.TotalSteps)
         {
             Observer.Stop.ThrowIfCancellationRequested();
+            Observer.OnActivity();
             var rate = TakeStep();
             var isLast = _step == Length.TotalSteps;
             if (_step % Config.LogEverySteps == 0 || isLast)

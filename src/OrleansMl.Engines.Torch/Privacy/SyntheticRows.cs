@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Privacy;
@@ -62,9 +63,22 @@ internal sealed class SyntheticRows(ModelPlan plan) : IDatasetReader
         bool withLines = false
     ) => [new DatasetBatch(Rows, new byte[Rows], [.. plan.Inputs.Select(CreateColumn)])];
 
-    private static ColumnBatch CreateColumn(InputPlan input)
+    private ColumnBatch CreateColumn(InputPlan input)
     {
         var size = input.Source!.Shape.Aggregate(Rows, (product, side) => product * side);
+        if (FindIntegerInput(input) is { } discrete && input.Transform is not ImageTransform)
+            return new()
+            {
+                Vectors =
+                    input.Transform is VectorTransform
+                        ? Fill(_ => (float)discrete.NeutralValue())
+                        : null,
+                Numbers =
+                    input.Transform is VectorTransform
+                        ? null
+                        : Fill(_ => (double)discrete.NeutralValue()),
+            };
+
         return input.Source.Kind switch
         {
             ColumnKind.Number => new() { Numbers = Fill(i => CreateNumber(input.Transform, i)) },
@@ -80,6 +94,14 @@ internal sealed class SyntheticRows(ModelPlan plan) : IDatasetReader
 
         T[] Fill<T>(Func<int, T> create) => [.. Enumerable.Range(0, size).Select(create)];
     }
+
+    /// <summary>Returns the integer input of an imported graph that a feature fills. Arbitrary values there might be invalid indices.</summary>
+    private GraphInput? FindIntegerInput(InputPlan feature) =>
+        plan
+            .Graph?.Inputs.SelectMany(input => Enumerable.Repeat(input, input.Features))
+            .Zip(plan.Inputs)
+            .FirstOrDefault(pair => pair.Second.Name == feature.Name && !pair.First.IsContinuous())
+            .First;
 
     private static double CreateNumber(InputTransform transform, int index)
     {

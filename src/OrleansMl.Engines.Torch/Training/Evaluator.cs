@@ -11,7 +11,7 @@ namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>Scores a network as the exported model answers: labels by the largest logit, probabilities, numbers in their own unit.</summary>
 internal sealed class Evaluator(
-    Network network,
+    TrainableModel network,
     HeadLoss loss,
     MicroBatcher batcher,
     IReadOnlyList<OutputBaseline> baselines,

@@ -38,7 +38,7 @@ internal sealed class ModelFiles(string folder)
     /// <param name="batcher">Runs the network on its device.</param>
     /// <param name="kept">Arrays beside the weights, and what is said of them.</param>
     public void Write(
-        Network network,
+        TrainableModel network,
         TrainingTables tables,
         MicroBatcher batcher,
         (IEnumerable<SafetensorsTensor> Arrays, KeyValuePair<string, string> About)? kept = null
@@ -50,7 +50,7 @@ internal sealed class ModelFiles(string folder)
         var rows = Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0]).ToArray();
         var outputs = batcher.Infer(assembler.Assemble(rows).To(batcher.Device), network.Answer);
         Write(
-            [new TrainedModelParameters(network.Plan, network.Parameters.ToNamed())],
+            [network.Export()],
             tables.RawInputs,
             HeadPrediction.Of(network.Plan.Heads, outputs),
             kept

@@ -41,6 +41,10 @@ internal static class SavedOptimizerState
         string path
     )
     {
+        // An imported version has no weights file.
+        if (path.Length == 0)
+            return 0;
+
         var file = SafetensorsFile.Read(path);
         // Not the first parameter: that may belong to a new input.
         var first = parameters
@@ -62,8 +66,14 @@ internal static class SavedOptimizerState
                 arrays,
                 name =>
                 {
-                    var tensor = file.Get(NameOf(slot, continuation.Start.StoredName(name)));
-                    return (tensor.Shape, tensor.AsSingles().ToArray());
+                    if (file.Find(NameOf(slot, continuation.Start.StoredName(name))) is { } tensor)
+                        return (tensor.Shape, tensor.AsSingles().ToArray());
+
+                    // A graph's frozen weights have no saved state.
+                    var spec = parameters
+                        .Trained.First(parameter => parameter.Spec.Name == name)
+                        .Spec;
+                    return (spec.Shape, new float[spec.Elements]);
                 }
             );
             optimizer.Write(slot, arrays);

@@ -43,7 +43,6 @@ internal sealed class Trainer : TrainingAttempt
     private readonly WorkersConfig? _workers;
     private readonly LeadingRounds? _rounds;
     private readonly string _folder;
-    private readonly bool _hasDropout;
     private readonly long _restoredSteps;
     private RoundParticipation _participation = RoundParticipation.None;
     private int _orderedEpoch;
@@ -82,7 +81,6 @@ internal sealed class Trainer : TrainingAttempt
         _meter = new StepMeter(plan.Model.Heads);
         _earlyStopping = Config.EarlyStopping is { } stopping ? new EarlyStopping(stopping) : null;
         _order = _buffer is null ? new int[_length.Rows] : [];
-        _hasDropout = plan.Model.HasDropout();
         var present = _continuation?.Since is null
             ? null
             : tables.ClassesOfAllSlots ?? PresentClasses.Of(plan.Model, tables.Train);
@@ -91,9 +89,9 @@ internal sealed class Trainer : TrainingAttempt
             _continuation is { Consolidation: > 0 and var strength }
             && tables.Earlier is { Rows: > 0 }
         )
-            _consolidation = new(Network, tables.Earlier, strength, Device, observer.Stop);
+            _consolidation = new(Network, tables.Earlier, strength, Device, observer);
         if (_continuation is { Distillation: > 0 })
-            _distillation = new(Network, _continuation, Device);
+            _distillation = new(Network, plan, Device);
         var context = new StepContext(job, plan, tables, _length, Network, _loss, batcher);
         _extensions = new(context);
         _recorder = record?.Invoke(context);
@@ -119,9 +117,9 @@ internal sealed class Trainer : TrainingAttempt
             _consolidation is not null
             || _distillation is not null
             || _extensions.Transform is not null;
-        if (batcher.IsPlainCpu && !needsAutograd)
+        if (batcher.IsPlainCpu && !needsAutograd && Network is Network configured)
             _cpu = CpuNetwork.TryCreate(
-                Network,
+                configured,
                 (int)Math.Min(_length.BatchSize, _length.Rows),
                 Math.Max(job.Threads, Config.Threads),
                 present
@@ -140,8 +138,8 @@ internal sealed class Trainer : TrainingAttempt
             ExamplesPerSecond = Clock.ExamplesPerSecond * _part.Of,
         };
 
-    /// <summary>The epoch whose weights are kept, from 1.</summary>
-    public int BestEpoch => Progress.Epoch - (_earlyStopping?.EpochsWithout ?? 0);
+    /// <inheritdoc/>
+    public override int BestEpoch => Progress.Epoch - (_earlyStopping?.EpochsWithout ?? 0);
 
     /// <inheritdoc/>
     public override bool Run()
@@ -177,8 +175,8 @@ internal sealed class Trainer : TrainingAttempt
         return true;
     }
 
-    /// <summary>Learns from a part of the rows, round after round, as another slot leads.</summary>
-    public void Follow(ITrainingRounds rounds)
+    /// <inheritdoc/>
+    public override void Follow(ITrainingRounds rounds)
     {
         _firstStep = -1;
         new FollowedRounds(rounds, Network.Parameters, _workers!, _part.Place, _folder).Run(
@@ -246,7 +244,7 @@ internal sealed class Trainer : TrainingAttempt
             RandomPurpose.Dropout,
             (_step * _part.Of) + _part.Place
         );
-        long? seed = _hasDropout ? (long)(random.Next() >> 1) : null;
+        long? seed = Network.HasDropout ? (long)(random.Next() >> 1) : null;
 
         var batch = _batches.Assemble(NextRows(), _step);
         if (_cpu is null)

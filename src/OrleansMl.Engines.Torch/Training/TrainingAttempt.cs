@@ -41,13 +41,10 @@ internal abstract class TrainingAttempt : ITrainingAttempt
         Tables = tables;
         Observer = observer;
         Batcher = batcher;
-        Network = new Network(
-            plan.Model,
-            NetworkParameters.Initialize(plan.Model, Config.Seed, Device)
-        );
+        Network = TrainableModel.Create(plan, Device);
         _continuation = plan.Continuation;
         if (_continuation is not null)
-            _start = StartWeights.Set(Network.Parameters, _continuation, job.Start!.WeightsPath);
+            _start = StartWeights.Set(Network, _continuation, job.Start!.WeightsPath);
         Loss = new HeadLoss(plan.Model.Heads, Device);
         _baselines =
             tables.Train.Rows == 0 ? [] : TargetBaselines.Of(plan.Model.Heads, tables.Train);
@@ -60,11 +57,14 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     /// <summary>Steps done and to do.</summary>
     public abstract TrainingProgress Progress { get; }
 
+    /// <summary>The epoch whose weights are kept, from 1.</summary>
+    public virtual int BestEpoch => 1;
+
     /// <summary>Seconds of training, earlier attempts included.</summary>
     public double Seconds => Clock.Seconds;
 
     /// <summary>How to train.</summary>
-    protected TrainerConfig Config { get; }
+    public TrainerConfig Config { get; }
 
     /// <summary>The rows.</summary>
     protected TrainingTables Tables { get; }
@@ -79,7 +79,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     public MicroBatcher Batcher { get; }
 
     /// <summary>What is trained.</summary>
-    public Network Network { get; }
+    public TrainableModel Network { get; }
 
     /// <inheritdoc/>
     public ModelPlan Model => Network.Plan;
@@ -96,6 +96,10 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     /// <summary>Trains to the end; false when it stopped after a checkpoint because the silo leaves.</summary>
     /// <exception cref="OperationCanceledException">The observer asked to stop.</exception>
     public abstract bool Run();
+
+    /// <inheritdoc/>
+    public virtual void Follow(Core.Training.Sharing.ITrainingRounds rounds) =>
+        throw new NotSupportedException($"{GetType().Name} trains on one slot only.");
 
     /// <summary>Scores the network on every split that has rows.</summary>
     public virtual IReadOnlyList<Evaluation> Evaluate()
@@ -125,7 +129,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     public virtual void Dispose()
     {
         Loss.Dispose();
-        Network.Parameters.Dispose();
+        Network.Dispose();
     }
 
     private Evaluation ScoreParts(SplitTable table)

@@ -402,30 +402,23 @@ public sealed class RunSubmission(
         if (config.Online is { } online && events is not null)
             await events.ResolveAsync(online.Topic, online.From, cancellationToken);
 
-        TrainingStart? start = null;
-        ModelStart? from = null;
-        if (config.StartFrom is { } version)
-        {
-            (start, var network) = await starts.FindAsync(version.Model, cancellationToken);
-            // A silo of release 0.2.0 would infer the types again, and so reach another plan.
-            var keepsTypes = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
-            start = start with { KeepsInputTypes = keepsTypes };
-            from = new ModelStart($"{start.Version}", network, start.Dataset)
-            {
-                IsCrossValidated = start.IsCrossValidated,
-                KeepsInputTypes = start.KeepsInputTypes,
-            };
-        }
+        if (config.StartFrom is not { } version)
+            return (data, Plan(from: null), null);
 
-        var isPlanned = TrainingPlanner.TryPlan(
-            config,
-            data.AsSource(),
-            out var plan,
-            out var errors,
-            dataDecides: dataDecides,
-            start: from
-        );
-        return isPlanned ? (data, plan!, start) : throw InvalidConfiguration(errors);
+        var (start, planned) = await starts.FindAsync(version.Model, Plan, cancellationToken);
+        return (data, planned, start);
+
+        TrainingPlan Plan(ModelStart? from) =>
+            TrainingPlanner.TryPlan(
+                config,
+                data.AsSource(),
+                out var plan,
+                out var errors,
+                dataDecides: dataDecides,
+                start: from
+            )
+                ? plan!
+                : throw InvalidConfiguration(errors);
     }
 
     /// <summary>Describes how the new version would affect existing callers of the model.</summary>

@@ -4,11 +4,14 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Training;
@@ -18,18 +21,24 @@ namespace OrleansMl.Services.Training;
 /// <param name="local">Model files on this machine.</param>
 /// <param name="store">Takes the file of a version that has no plan in it.</param>
 /// <param name="resolver">Knows the source dataset of a version.</param>
+/// <param name="upgrade">Knows which releases may still run in the cluster.</param>
 public sealed class TrainingStarts(
     IGrainFactory grains,
     ILocalArtifacts local,
     IArtifactStore store,
-    DataResolver resolver
+    DataResolver resolver,
+    IClusterUpgrade upgrade
 )
 {
     /// <summary>The version that a name means now: <c>fashion@7</c>, <c>fashion@champion</c> or <c>fashion</c>.</summary>
+    /// <param name="name">The reference.</param>
+    /// <param name="plan">Plans with the version. Its graph reads from the version's file, which is available only during this call.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
     /// <exception cref="NotFoundException">No such version.</exception>
     /// <exception cref="InvalidInputException">Nothing can go on from it.</exception>
-    public async Task<(TrainingStart Start, ModelPlan Plan)> FindAsync(
+    public async Task<(TrainingStart Start, T Planned)> FindAsync<T>(
         string name,
+        Func<ModelStart, T> plan,
         CancellationToken cancellationToken
     )
     {
@@ -44,11 +53,9 @@ public sealed class TrainingStarts(
         var version =
             await grain.GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {id} was not found.");
-        if (version.Weights is not { } weights)
+        if (version.Pipeline is not null)
             throw new InvalidInputException(
-                version.Pipeline is null
-                    ? $"{id} was imported and cannot be fine-tuned, because its network was built by another program. Specify a version trained in this cluster."
-                    : $"{id} is a pipeline and has no weights. Specify one of its models."
+                $"{id} is a pipeline and has no weights. Specify one of its models."
             );
         if (IsEnsemble(version))
             throw new InvalidInputException(
@@ -56,31 +63,58 @@ public sealed class TrainingStarts(
             );
 
         using var lease = await local.AcquireAsync(version.Onnx, cancellationToken);
-        var (plan, onnx) = (ReadPlan(lease.Path), version.Onnx);
-        if (plan is null)
+        var stored = version.Weights is null ? null : ReadPlan(lease.Path);
+        var isGraph = version.Weights is null || stored?.Graph is not null;
+        var onnx = version.Onnx;
+        if (!isGraph && stored is null)
         {
-            // Release 0.1.0 wrote none.
-            plan =
+            // Release 0.1.0 wrote no plan.
+            stored =
                 await PlanAgainAsync(version, cancellationToken)
                 ?? throw new InvalidInputException(
                     $"The network architecture of {id} cannot be reconstructed, because the model's training dataset {version.Lineage.Dataset} no longer exists. Start from a later model version."
                 );
-            onnx = await StoreAsync(lease.Path, plan, cancellationToken);
+            onnx = await StoreAsync(lease.Path, stored, cancellationToken);
         }
-        return (
-            new TrainingStart
-            {
-                Version = id,
-                Onnx = onnx,
-                Weights = weights,
-                Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
-                TrainedUntil = (
-                    await TrainedPeriod.FindAsync(grains, version, cancellationToken)
-                )?.Until,
-                IsCrossValidated = await HasCrossValidatedWeightsAsync(version, cancellationToken),
-            },
-            plan
-        );
+
+        if (isGraph)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since030,
+                "Runs that fine-tune an imported model",
+                cancellationToken
+            );
+
+        var start = new TrainingStart
+        {
+            Version = id,
+            Onnx = onnx,
+            Weights = version.Weights ?? onnx,
+            GraphSignature = isGraph ? version.Signature : null,
+            Dataset = (await resolver.GetRequirementAsync(version, cancellationToken)).Source,
+            TrainedUntil = (
+                await TrainedPeriod.FindAsync(grains, version, cancellationToken)
+            )?.Until,
+            IsCrossValidated = await HasCrossValidatedWeightsAsync(version, cancellationToken),
+            // A silo of release 0.2.0 would infer the types again, and so reach another plan.
+            KeepsInputTypes = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken),
+        };
+
+        // Analyzing a large graph takes too long for a grain's scheduler.
+        return (start, isGraph ? await DedicatedThread.RunAsync(Plan, cancellationToken) : Plan());
+
+        T Plan()
+        {
+            var described = isGraph
+                ? GraphStart.Read($"{id}", lease.Path, version.Signature, start.Dataset)
+                : new ModelStart($"{id}", stored!, start.Dataset);
+            return plan(
+                described with
+                {
+                    IsCrossValidated = start.IsCrossValidated,
+                    KeepsInputTypes = start.KeepsInputTypes,
+                }
+            );
+        }
     }
 
     /// <summary>How a version's network was planned; null for an ensemble, or when that is not known.</summary>

@@ -46,7 +46,9 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                 {
                     Version = $"{start.Version}",
                     OnnxPath = await FetchAsync(start.Onnx),
-                    WeightsPath = await FetchAsync(start.Weights),
+                    WeightsPath =
+                        start.Weights == start.Onnx ? "" : await FetchAsync(start.Weights),
+                    GraphSignature = start.GraphSignature,
                     Dataset = start.Dataset,
                     TrainedUntil = start.TrainedUntil,
                     IsCrossValidated = start.IsCrossValidated,

@@ -28,6 +28,11 @@ public sealed class DevicePlacementTests : IDisposable
     [InlineData("online")]
     [InlineData("leader")]
     [InlineData("follower")]
+    [InlineData("graph")]
+    [InlineData("graph-images")]
+    [InlineData("graph-lora")]
+    [InlineData("graph-new-head")]
+    [InlineData("graph-leader")]
     public void Training_on_another_device_matches_the_cpu(string path) =>
         TrainingPaths.AssertSame(_paths.Train(path), _paths.Train(path, StrictDevice.Options));
 
@@ -41,10 +46,12 @@ public sealed class DevicePlacementTests : IDisposable
             "bias"
         );
 
-    // Like a GPU, this device draws other dropout masks than the CPU.
-    [Fact]
-    public void Training_with_dropout_on_another_device_exports_a_valid_model() =>
-        TrainingBench.CheckExport(_paths.Train("dropout", StrictDevice.Options));
+    // Like a GPU, this device draws other dropout masks than the CPU. Private training is never repeatable.
+    [Theory]
+    [InlineData("dropout")]
+    [InlineData("graph-private")]
+    public void Random_training_on_another_device_exports_a_valid_model(string path) =>
+        TrainingBench.CheckExport(_paths.Train(path, StrictDevice.Options));
 
     [Fact]
     public void Gradient_accumulation_on_another_device_matches_the_cpu()

@@ -3,6 +3,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.FineTuning;
 using OrleansMl.Engines.Torch.Tests.Sharing;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
@@ -22,6 +23,9 @@ internal sealed class TrainingPaths : IDisposable
     private const string Bought = "output_features: [{ name: bought, type: binary }]\n";
     private const string Label = "output_features: [{ name: label, type: category }]\n";
     private const string Small = "combiner: { hidden: [4] }\n" + Steps + Sgd + " }\n";
+
+    private const string Graph =
+        "input_features: all\nstart_from: imported\n" + Steps + Sgd + " }\n";
 
     private const string Outputs = """
         output_features:
@@ -90,6 +94,14 @@ internal sealed class TrainingPaths : IDisposable
             + "online: { topic: t, events: 40, window: 200 }",
         ["leader"] = Inputs + Bought + Small + "workers: { count: 2, steps: 1 }",
         ["follower"] = Inputs + Bought + Small + "workers: { count: 2, encoding: float32 }",
+        ["graph"] = Graph + Label,
+        ["graph-images"] = Graph + Label,
+        ["graph-lora"] = Graph + Label + "lora: 2\ndistillation: 1",
+        ["graph-new-head"] =
+            Graph
+            + "output_features: [{ name: label, type: category }, { name: is_cat, type: binary }]",
+        ["graph-private"] = Graph + Label + "privacy: { epsilon: 1 }",
+        ["graph-leader"] = Graph + Label + "workers: { count: 2, steps: 1 }",
     };
 
     private readonly TrainingBench _bench = new();
@@ -152,9 +164,11 @@ internal sealed class TrainingPaths : IDisposable
                 Start = TrainingBench.StartOf(_bench.Train(earlier, config, observer), earlier),
             };
         }
+        if (path.StartsWith("graph", StringComparison.Ordinal))
+            job = job with { Start = GraphOf(path).Import(_bench) };
         if (path is "resumed")
             job = job with { ResumeFrom = Run(Job(Configs[path]), null).Checkpoint };
-        if (path is "leader")
+        if (path is "leader" or "graph-leader")
             job = job with { Part = new TrainingPart(0, 2) };
         if (path is "follower")
         {
@@ -173,7 +187,7 @@ internal sealed class TrainingPaths : IDisposable
         )
         {
             using var observer = new RecordingObserver();
-            var engine = new TorchTrainingEngine(dataset, TimeProvider.System, with);
+            var engine = TrainingBench.Engine(dataset, with);
             var outcome = engine.Train(input, observer, rounds, new Events());
             return (outcome, observer.Checkpoints.FirstOrDefault().Path);
         }
@@ -182,10 +196,25 @@ internal sealed class TrainingPaths : IDisposable
     private static MemoryDataset DatasetOf(string path) =>
         path switch
         {
-            "cnn" or "resnet" or "contrastive" => Examples.Corners(2 * BatchSize, 6, 6),
+            "cnn" or "resnet" or "contrastive" or "graph-images" => Examples.Corners(
+                2 * BatchSize,
+                6,
+                6
+            ),
             "leader" or "follower" => Examples.Customers(4 * BatchSize, 10, 10),
             "fine-tuning" => Examples.Customers(MemoryDataset.OfVersions(10, 50)),
+            _ when path.StartsWith("graph", StringComparison.Ordinal) => TinyGraph.Texts(
+                new MemoryDataset(2 * BatchSize, 10, 10)
+            ),
             _ => Examples.Customers(2 * BatchSize, 10, 10),
+        };
+
+    private static TinyGraph GraphOf(string path) =>
+        path switch
+        {
+            "graph-images" => TinyGraph.Convolutional(Examples.Side, 4),
+            "graph-new-head" => TinyGraph.Encoder(),
+            _ => TinyGraph.Encoder(3),
         };
 
     private static string Image(string encoder) =>

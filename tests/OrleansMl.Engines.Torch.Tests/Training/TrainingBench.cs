@@ -15,6 +15,22 @@ internal sealed class TrainingBench : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-training-");
     private int _runs;
 
+    /// <summary>The serving engine.</summary>
+    public static IInferenceEngine Reference { get; } =
+        new ServiceCollection()
+            .AddLogging()
+            .AddSingleton(TimeProvider.System)
+            .AddOnnxEngine()
+            .BuildServiceProvider()
+            .GetRequiredService<IInferenceEngine>();
+
+    public static TorchTrainingEngine Engine(
+        MemoryDataset dataset,
+        TorchTrainingOptions? options = null
+    ) => new(dataset, TimeProvider.System, options, Reference);
+
+    public string NewPath() => Path.Combine(_folder.FullName, $"{++_runs}");
+
     public AttemptInput Job(
         MemoryDataset dataset,
         string config,
@@ -28,7 +44,7 @@ internal sealed class TrainingBench : IDisposable
             Dataset = dataset.Manifest,
             ShardPaths = [.. dataset.Manifest.Shards.Select((_, i) => $"{i}")],
             ResumeFrom = resumeFrom,
-            ScratchDirectory = Path.Combine(_folder.FullName, $"{++_runs}"),
+            ScratchDirectory = NewPath(),
             Device = "cpu:0",
         };
 
@@ -40,13 +56,8 @@ internal sealed class TrainingBench : IDisposable
         StartInput? start = null,
         params int[] pauses
     ) =>
-        new TorchTrainingEngine(dataset, TimeProvider.System).Train(
-            Job(dataset, config, resumeFrom, start) with
-            {
-                Pauses = pauses,
-            },
-            observer
-        );
+        Engine(dataset)
+            .Train(Job(dataset, config, resumeFrom, start) with { Pauses = pauses }, observer);
 
     /// <summary>A training's model as the start of another one.</summary>
     public static StartInput StartOf(TrainingOutcome outcome, MemoryDataset dataset) =>
@@ -68,14 +79,7 @@ internal sealed class TrainingBench : IDisposable
     /// <summary>Returns the exported model's predictions for the golden rows.</summary>
     public static IReadOnlyList<InferenceTensor> RunExport(TrainingOutcome outcome)
     {
-        using var services = new ServiceCollection()
-            .AddLogging()
-            .AddSingleton(TimeProvider.System)
-            .AddOnnxEngine()
-            .BuildServiceProvider();
-        using var session = services
-            .GetRequiredService<IInferenceEngine>()
-            .Load(outcome.OnnxPath, outcome.Signature!);
+        using var session = Reference.Load(outcome.OnnxPath, outcome.Signature!);
         var sample = GoldenSample.Parse(File.ReadAllBytes(outcome.GoldenPath));
         return session.Run(sample.Inputs, [.. sample.Outputs.Select(output => output.Name)]);
     }

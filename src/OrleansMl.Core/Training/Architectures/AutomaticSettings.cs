@@ -343,7 +343,7 @@ internal static class AutomaticSettings
     }
 
     /// <summary>Earlier rows are learnt again beside new ones, unless something else keeps what they taught.</summary>
-    private static (TrainingConfig Config, List<ChosenKey> Chosen) Replay(
+    public static (TrainingConfig Config, List<ChosenKey> Chosen) Replay(
         TrainingConfig config,
         DatasetManifest dataset,
         ModelStart start
@@ -355,7 +355,8 @@ internal static class AutomaticSettings
         return (config with { Replay = rows }, [new ChosenKey("replay", Write(rows))]);
     }
 
-    private static long NewTrainingRows(DatasetManifest dataset, ModelStart start) =>
+    /// <summary>Estimates the training rows that a dataset gained since a version was trained.</summary>
+    public static long NewTrainingRows(DatasetManifest dataset, ModelStart start) =>
         (long)(
             start.NewRowsOf(dataset)
             * ((double)RowsOf(dataset, "train") / Math.Max(1, dataset.Rows))

@@ -21,12 +21,14 @@ internal static class HeadPlanner
     /// <param name="width">Features that the combiner gives.</param>
     /// <param name="columns">The dataset's.</param>
     /// <param name="then">The same output of the network that the training goes on from, or null.</param>
+    /// <param name="fixedClasses">The classes of an imported graph's scores, in their order; null: the dataset decides.</param>
     public static HeadPlan? Plan(
         OutputFeatureConfig output,
         string path,
         int width,
         PlannedColumns columns,
-        HeadPlan? then = null
+        HeadPlan? then = null,
+        IReadOnlyList<string>? fixedClasses = null
     )
     {
         if (output.Type is FeatureType.Representation)
@@ -50,7 +52,13 @@ internal static class HeadPlanner
         };
         var planned = head.Type switch
         {
-            FeatureType.Category => Category(head, output, column, width, then),
+            FeatureType.Category => Category(
+                head,
+                output,
+                column,
+                width,
+                [.. fixedClasses ?? Classes(column, then)]
+            ),
             FeatureType.Binary => Binary(head, output, column),
             _ => Number(head, output, column, then),
         };
@@ -81,7 +89,7 @@ internal static class HeadPlanner
         OutputFeatureConfig output,
         PlannedColumn column,
         int width,
-        HeadPlan? then
+        List<string> classes
     )
     {
         if (column.Splits.Any(s => s.ValuesTruncated))
@@ -89,7 +97,6 @@ internal static class HeadPlanner
                 "column",
                 $"'{column.Name}' has too many distinct values to be used as classes (more than {column.Train.Values.Count:N0}); if it is numeric, use type: number."
             );
-        var classes = Classes(column, then);
         if (head.IsOrdered && !TryOrder(classes, output, column))
             return null;
         if (column.TrainCounts.Count < 2)

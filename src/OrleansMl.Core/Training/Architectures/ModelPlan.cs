@@ -1,5 +1,6 @@
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -17,6 +18,9 @@ public sealed record ModelPlan(
 {
     /// <summary>How the trees are learnt that stand in place of layers; null: it is a network.</summary>
     public TreesConfig? Trees { get; init; }
+
+    /// <summary>The imported graph that takes the place of the encoders and the combiner; null for a configured model.</summary>
+    public GraphPlan? Graph { get; init; }
 
     /// <summary>Returns whether the model is kernel ridge regression.</summary>
     public bool IsKernel() => Combiner is [KernelLayer];

@@ -56,12 +56,13 @@ public static class ParameterNames
     /// <summary>A parameter of a layer.</summary>
     public static string Parameter(string layer, string parameter) => $"{layer}.{parameter}";
 
-    /// <summary>Every array of a plan's state, in the network's order: inputs, combiner, heads. The weights file has this order.</summary>
+    /// <summary>Every array of a plan's state, in the network's order: inputs, combiner, heads. An imported graph contributes only what is trained. The weights file has this order.</summary>
     public static IReadOnlyList<ParameterSpec> Of(ModelPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return
         [
+            .. plan.Graph?.Parameters() ?? [],
             .. plan.Inputs.SelectMany(input => OfLayers(Encoder(input.Name), input.Encoder)),
             .. OfLayers(Combiner, plan.Combiner),
             .. plan.Heads.SelectMany(head => OfLayers(Head(head.Name), head.Layers)),

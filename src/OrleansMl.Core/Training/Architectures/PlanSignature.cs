@@ -19,18 +19,20 @@ public static class PlanSignature
         var classes = plan.Heads.FirstOrDefault(h => h.Type == FeatureType.Category)?.Classes ?? [];
         return new ModelSignature
         {
+            RowByRow = plan.Graph?.IsRowByRow ?? false,
             Inputs =
             [
-                .. plan.Inputs.Select(input =>
-                    Input(input) with
-                    {
-                        Column = input.Column == input.Name ? null : input.Column,
-                        Kind = input.Source?.Kind,
-                        Values = Values(input.Transform),
-                        Feature = input.Source?.Feature,
-                        ImputedValue = input.ImputedValue,
-                    }
-                ),
+                .. plan.Graph?.Inputs.Select(input => input.Tensor)
+                    ?? plan.Inputs.Select(input =>
+                        Input(input) with
+                        {
+                            Column = input.Column == input.Name ? null : input.Column,
+                            Kind = input.Source?.Kind,
+                            Values = Values(input.Transform),
+                            Feature = input.Source?.Feature,
+                            ImputedValue = input.ImputedValue,
+                        }
+                    ),
             ],
             Outputs =
             [
@@ -50,6 +52,7 @@ public static class PlanSignature
                             }
                         )
                 ),
+                .. plan.Graph?.KeptOutputs ?? [],
             ],
             ClassLabels = classes,
             Task = plan.Heads[0].Type switch

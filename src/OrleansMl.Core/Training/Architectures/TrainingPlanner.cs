@@ -9,6 +9,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Privacy;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -71,18 +72,21 @@ public static class TrainingPlanner
 
         var columns = new PlannedColumns(dataset, reading);
         var hasRows = columns.TrainRows > 0;
-        var (listed, inputs, leftOut) = hasRows
-            ? AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes())
-            : (config, [], []);
-        start = start is null ? null : FeatureMatching.Align(start, listed);
+        var (listed, inputs, leftOut) =
+            !hasRows ? (config, [], [])
+            : start?.Graph is { } imported ? GraphColumns.List(config, dataset, imported)
+            : AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes());
+        if (start is { Graph: null })
+            start = FeatureMatching.Align(start, listed);
         ProbabilisticTargets.CheckInputs(listed, dataset, reading);
         KernelPlanner.Check(listed, reading);
         StartRules.Check(listed, dataset, start, reading);
         DeclaredStatistics.RequireDeclared(listed, dataset, reading);
         PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
         (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
-        var (completed, chosen) = dataDecides
-            ? AutomaticSettings.Decide(listed, dataset, start)
+        var (completed, chosen) =
+            start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
+            : dataDecides ? AutomaticSettings.Decide(listed, dataset, start)
             : (listed, []);
         plan =
             !hasRows
@@ -94,6 +98,7 @@ public static class TrainingPlanner
             : reading.Failed ? null
             : completed.Members.Count > 0
                 ? EnsemblePlanner.Plan(completed, dataset, dataDecides, reading)
+            : start?.Graph is not null ? PlanGraph(completed, columns, reading, start)
             : Plan(completed, columns, reading, start);
         var adversarial = plan is { Members.Count: 0 }
             ? AdversarialRules.Check(completed, plan.Model, dataset, reading)
@@ -219,6 +224,32 @@ public static class TrainingPlanner
                 columns.TrainRows + columns.ValidationRows,
                 reading
             );
+        return Complete(config, model, columns, reading, start);
+    }
+
+    private static TrainingPlan? PlanGraph(
+        TrainingConfig config,
+        PlannedColumns columns,
+        PlanReading reading,
+        ModelStart start
+    )
+    {
+        CheckTrainer(config, columns, reading);
+        if (GraphPlanner.Plan(config, columns, start) is not var (model, reused, notes))
+            return null;
+
+        var plan = Complete(config, model, columns, reading, start with { Plan = reused });
+        return plan with { Continuation = plan.Continuation! with { Notes = notes } };
+    }
+
+    private static TrainingPlan Complete(
+        TrainingConfig config,
+        ModelPlan model,
+        PlannedColumns columns,
+        PlanReading reading,
+        ModelStart? start
+    )
+    {
         CheckModel(model, config, reading);
         ThresholdPlanner.Check(config, model, columns, reading);
         return new TrainingPlan(config.Name, model, config.Trainer)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -21,7 +22,7 @@ public sealed record StartConfig
 
     /// <summary>Shares of the learning rate by part.</summary>
     [Key(
-        "Learning rate multipliers for parts of the network: trunk, heads, or a parameter name prefix such as inputs.image. A multiplier of 0 freezes the part.",
+        "Learning rate multipliers for parts of the network: trunk, heads, or a parameter name prefix such as inputs.image. 'oml model show' lists the parts of a version. A multiplier of 0 freezes the part.",
         Unset = "1 for all"
     )]
     [Count(1, 100, Keys = "parts")]
@@ -46,4 +47,18 @@ public sealed record StartConfig
         Alias = "if_there"
     )]
     public bool IfThere { get; init; }
+
+    /// <summary>The tensor of an imported graph that a new head reads; null: it is detected.</summary>
+    [Key(
+        "For an imported model: the name of the tensor at which the graph is cut and gets a new head.",
+        Unset = "no cut if an output fits the target; otherwise the input of the final layer"
+    )]
+    [Text("a tensor name", 1_000)]
+    public string? Cut { get; init; }
+
+    /// <summary>How a new head reduces that tensor to one vector per row.</summary>
+    [Key(
+        "For an imported model: how a new head reduces a sequence or feature map to one vector. 'mean' averages the positions, without those that an attention mask excludes. 'first' takes the first token, and 'flatten' keeps every value."
+    )]
+    public GraphPooling Pooling { get; init; }
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Training.Adversarial;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -54,6 +55,12 @@ public sealed record TrainerConfig
     /// <summary>Adversarial training.</summary>
     [Key("Adversarial training: train on batches that a PGD attack has changed; off if omitted.")]
     public AdversarialConfig? Adversarial { get; init; }
+
+    /// <summary>The precision of the training steps of an imported graph.</summary>
+    [Key(
+        "For an imported model: 'bf16' runs the matrix products and convolutions of training steps in bfloat16, on slots that support it. Weights, evaluation and the served model stay FP32."
+    )]
+    public TrainingPrecision Precision { get; init; }
 
     /// <summary>Seed of initialization, order, dropout and augmentation.</summary>
     [Key("Seed for weight initialization, row order, dropout and augmentation.")]

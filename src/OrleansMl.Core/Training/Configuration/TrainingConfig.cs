@@ -8,6 +8,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 
@@ -111,6 +112,13 @@ public sealed record TrainingConfig : IUsesResources
     [Form(typeof(ShorthandMappingRule), typeof(StartConfig))]
     public StartConfig? StartFrom { get; init; }
 
+    /// <summary>The low-rank adapters to train; null: the weights themselves are trained.</summary>
+    [Key(
+        "For an imported model: train low-rank adapters (LoRA) on its matrix products instead of the weights. The final layer is trained in full. The adapters are merged into the weights for serving."
+    )]
+    [Form(typeof(ShorthandMappingRule), typeof(LoraConfig))]
+    public LoraConfig? Lora { get; init; }
+
     /// <summary>Which training rows are learnt from.</summary>
     [Key(
         "The rows to train on: all rows, or only new ones. A row is new if it was added after the dataset version that the 'start_from' model was trained on."
@@ -203,6 +211,13 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether it, or a member of its ensemble, uses adversarial training, which release 0.2.0 cannot read.</summary>
     public bool HasAdversarialKey =>
         Places.Keys.Any(key => key.EndsWith("trainer.adversarial", StringComparison.Ordinal));
+
+    /// <summary>The keys in it that apply only to an imported graph. Release 0.3.0 cannot read them.</summary>
+    public IEnumerable<string> GraphKeys =>
+        Places.Keys.Where(key =>
+            key is "lora" or "start_from.cut" or "start_from.pooling"
+            || key.EndsWith("trainer.precision", StringComparison.Ordinal)
+        );
 
     /// <summary>Whether it learns from the inputs alone.</summary>
     internal bool LearnsRepresentation =>

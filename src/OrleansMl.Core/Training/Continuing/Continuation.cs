@@ -23,4 +23,7 @@ public sealed record Continuation(
 
     /// <summary>How much the earlier version's answers count beside the labels.</summary>
     public double Distillation { get; init; }
+
+    /// <summary>For an imported graph, the sentences that say what is trained.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
 }

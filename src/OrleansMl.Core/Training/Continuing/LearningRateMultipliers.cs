@@ -1,10 +1,16 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Continuing;
 
 /// <summary>Which share of the learning rate each parameter has, and when frozen ones are trained too.</summary>
-public sealed class LearningRateMultipliers(StartConfig config)
+/// <param name="config">The multipliers by part.</param>
+/// <param name="graph">The parameters of an imported graph, which belong to parts by their paths.</param>
+public sealed class LearningRateMultipliers(
+    StartConfig config,
+    IEnumerable<GraphWeight>? graph = null
+)
 {
     /// <summary>The word for encoders and combiner together.</summary>
     public const string Trunk = "trunk";
@@ -12,11 +18,19 @@ public sealed class LearningRateMultipliers(StartConfig config)
     private const string Heads = "heads";
     private const string Inputs = "inputs";
 
+    private readonly Dictionary<string, GraphWeight> _graph = (graph ?? []).ToDictionary(weight =>
+        weight.Name
+    );
+
     /// <summary>Its share in an epoch, from 1; 0: it stays as it is.</summary>
     public double Of(string parameter, int epoch)
     {
         var part = config
-            .Rates.Where(rate => Covers(rate.Key, parameter))
+            .Rates.Where(rate =>
+                _graph.TryGetValue(parameter, out var weight)
+                    ? Covers(rate.Key, weight)
+                    : Covers(rate.Key, parameter)
+            )
             .OrderByDescending(rate => rate.Key == Trunk ? 0 : rate.Key.Length)
             .FirstOrDefault();
         return part.Key is null || (part.Value == 0 && epoch > config.ThawAfter) ? 1 : part.Value;
@@ -29,10 +43,19 @@ public sealed class LearningRateMultipliers(StartConfig config)
     public static bool Covers(string part, string parameter)
     {
         ArgumentNullException.ThrowIfNull(parameter);
-        return part == Trunk
-            ? !Covers(Heads, parameter)
-            : parameter.StartsWith(part, StringComparison.Ordinal)
-                && (parameter.Length == part?.Length || parameter[part!.Length] == '.');
+        return part == Trunk ? !IsPrefix(Heads, parameter) : IsPrefix(part, parameter);
+    }
+
+    /// <summary>Returns whether a part has a parameter of an imported graph, whose final layer counts as a head.</summary>
+    public static bool Covers(string part, GraphWeight weight)
+    {
+        ArgumentNullException.ThrowIfNull(weight);
+        return part switch
+        {
+            Trunk => !weight.IsHead,
+            Heads => weight.IsHead,
+            _ => IsPrefix(part, weight.Path) || part == weight.Name,
+        };
     }
 
     /// <summary>The parts that a network can be named by.</summary>
@@ -49,4 +72,8 @@ public sealed class LearningRateMultipliers(StartConfig config)
             .. plan.Heads.Select(head => ParameterNames.Head(head.Name)),
         ];
     }
+
+    private static bool IsPrefix(string part, string name) =>
+        name.StartsWith(part, StringComparison.Ordinal)
+        && (name.Length == part.Length || name[part.Length] is '.' or '/');
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Continuing;
 
@@ -10,6 +11,9 @@ namespace OrleansMl.Core.Training.Continuing;
 /// <param name="Dataset">What it was trained on; null: not known.</param>
 public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId? Dataset)
 {
+    /// <summary>Its ONNX graph, if that is what is trained; null for a configured model.</summary>
+    public GraphStart? Graph { get; init; }
+
     /// <summary>For inputs and outputs that <see cref="FeatureMatching"/> renamed: the prefix of their arrays in the weights file, by the prefix in <see cref="Plan"/>.</summary>
     internal IReadOnlyDictionary<string, string> StoredPrefixes { get; init; } =
         new Dictionary<string, string>();

@@ -14,6 +14,9 @@ internal static class StartNotes
     {
         if (plan.Continuation is not { } continuation)
             return [];
+        if (start.Graph is not null)
+            return continuation.Notes;
+
         var taken = continuation.Weights;
         var changed = FeatureMatching.FindTypeChanges(plan.Model, start, taken);
         List<string> added =

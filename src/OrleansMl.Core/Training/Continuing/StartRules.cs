@@ -17,6 +17,12 @@ internal static class StartRules
         PlanReading reading
     )
     {
+        foreach (var key in start?.Graph is null ? config.GraphKeys : [])
+            reading.ReportKey(
+                key,
+                "this setting applies only to the fine-tuning of an imported ONNX model; name one in start_from, or remove the setting."
+            );
+
         if (config.StartFrom is null)
             return;
         if (start is null)
@@ -85,13 +91,14 @@ internal static class StartRules
                     Replay = config.Replay ?? 0,
                 }
                 : null;
-        if (weights.Parameters.Count == 0)
+        if (weights.Parameters.Count == 0 && model.Graph is null)
             return reading.Refuse<Continuation>(
                 "",
                 "start_from",
                 $"no weights of {start.Version} are compatible with this network. That version reads the columns {Names(start.Plan.Inputs.Select(i => i.Column))}. Use at least one of these columns with the same type and encoder, or remove start_from."
             );
-        foreach (var part in from.Rates.Keys)
+        // A graph's parts were checked before its frozen parameters were left out of the plan.
+        foreach (var part in model.Graph is null ? from.Rates.Keys : [])
         {
             if (
                 !ParameterNames
@@ -104,7 +111,7 @@ internal static class StartRules
                     $"the network has no trainable part '{part}'{NearestName.Hint(part, LearningRateMultipliers.NamesOf(model))}"
                 );
         }
-        var rates = new LearningRateMultipliers(from);
+        var rates = new LearningRateMultipliers(from, model.Graph?.AllWeights());
         if (ParameterNames.Of(model).Where(p => p.Trained).All(p => rates.Of(p.Name, 1) == 0))
             reading.ReportKey(
                 "start_from",

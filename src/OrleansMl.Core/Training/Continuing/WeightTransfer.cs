@@ -44,6 +44,12 @@ public sealed class WeightTransfer
             transfer.AddTrees(plan, start);
             return transfer;
         }
+        if (plan.Graph is not null)
+        {
+            transfer.AddGraph(plan, start);
+            return transfer;
+        }
+
         var joined = transfer.AddInputs(plan, start);
         if (transfer._inputs.Count == 0)
             return transfer;
@@ -92,7 +98,28 @@ public sealed class WeightTransfer
             if (!_parameters.TryGetValue(specs[i].Name, out var transfer))
                 continue;
             var (shape, values) = start(specs[i].Name);
-            transfer.Apply(values, shape[0], arrays[i], specs[i].Shape[0]);
+            transfer.Apply(values, RowsOf(shape), arrays[i], RowsOf(specs[i].Shape));
+        }
+    }
+
+    private static long RowsOf(IReadOnlyList<long> shape) => shape.Count == 0 ? 1 : shape[0];
+
+    /// <summary>Reuses an imported graph whole. A head with layers replaces the graph's final layer, and takes its rows for the classes that both have.</summary>
+    private void AddGraph(ModelPlan plan, ModelPlan start)
+    {
+        Trunk = true;
+        _inputs.AddRange(plan.Inputs.Select(input => input.Name));
+        foreach (var weight in plan.Graph!.Weights)
+            _parameters[weight.Name] = new ParameterTransfer();
+
+        foreach (var then in start.Heads)
+        {
+            var head = plan.Heads.First(now => now.Name == then.Name);
+            _heads.Add(head.Name);
+            foreach (
+                var array in ParameterNames.OfLayers(ParameterNames.Head(head.Name), head.Layers)
+            )
+                _parameters[array.Name] = new ParameterTransfer(ClassesOf(head, then));
         }
     }
 

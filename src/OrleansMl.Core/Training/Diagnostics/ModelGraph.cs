@@ -54,9 +54,12 @@ public sealed class ModelGraph
             );
         }
 
-        var joined = model.Trees is null
-            ? Add($"{prefix}concat", "Concat", encoded)
-            : Add($"{prefix}trees", "BoostedTrees", encoded);
+        var joined = model switch
+        {
+            { Trees: not null } => Add($"{prefix}trees", "BoostedTrees", encoded),
+            { Graph: not null } => Add($"{prefix}graph", "OnnxGraph", encoded),
+            _ => Add($"{prefix}concat", "Concat", encoded),
+        };
         var combined = AddLayers(prefix + ParameterNames.Combiner, model.Combiner, joined);
 
         List<string> outputs = [];

@@ -25,8 +25,8 @@ internal static class NormalizationOperators
         [
             F.batch_norm(
                 x,
-                mean.detach(),
-                variance.detach(),
+                mean.requires_grad ? mean.detach() : mean,
+                variance.requires_grad ? variance.detach() : variance,
                 scale,
                 op[2],
                 isTraining,

@@ -20,7 +20,7 @@ internal sealed record StepContext(
     TrainingPlan Plan,
     TrainingTables Tables,
     TrainingLength Length,
-    Network Network,
+    TrainableModel Network,
     HeadLoss Loss,
     MicroBatcher Batcher
 );

@@ -5,6 +5,7 @@ using OrleansMl.Core.Rounds;
 using OrleansMl.Core.Rounds.Robust;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Updates;
+using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Noise;
 
 namespace OrleansMl.Services.Federated.Rounds;

@@ -5,6 +5,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Starting;
 using OrleansMl.Services.Federated.Updates;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Federated.Rounds;
 

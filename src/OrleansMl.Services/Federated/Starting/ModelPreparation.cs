@@ -13,6 +13,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Updates;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
@@ -55,6 +56,10 @@ internal sealed class ModelPreparation(
         if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
             throw new InvalidInputException(
                 $"{id} outputs a representation (an embedding). Embedding models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
+            );
+        if (plan?.Graph is not null)
+            throw new InvalidInputException(
+                $"{id} was fine-tuned from an imported ONNX graph, which devices cannot train. Start from a network that a training configuration describes."
             );
         if (HasTrainingRows(weights.Path))
             throw new InvalidInputException(

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Serving;
 using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Starting;

@@ -5,6 +5,7 @@ using OrleansMl.Core.Rounds.Strategies;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Services.Federated.Updates;

@@ -1,4 +1,4 @@
-namespace OrleansMl.Services.Federated.Rounds;
+namespace OrleansMl.Services.Operations;
 
 /// <summary>Runs what takes long on a thread that is made for it: never on the pool, which the silo's calls need.</summary>
 internal static class DedicatedThread

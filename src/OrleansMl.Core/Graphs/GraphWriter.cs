@@ -3,14 +3,15 @@ using Google.Protobuf;
 using OrleansMl.Core.Graphs.Ir;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
-namespace OrleansMl.Engines.Torch.Export;
+namespace OrleansMl.Core.Graphs;
 
 /// <summary>
 /// Adds nodes and constants to a graph, and names their values. A repeated operation or constant is added only once, so the members
 /// of an ensemble share their preprocessing. Generated names contain a slash, which no feature name can, so the two never collide.
 /// </summary>
-internal sealed class GraphWriter(GraphProto graph)
+public sealed class GraphWriter(GraphProto graph)
 {
+    private readonly string _prefix = FreePrefix(graph);
     private readonly Dictionary<NodeProto, IReadOnlyList<string>> _outputs = [];
     private readonly Dictionary<TensorProto, string> _constants = [];
 
@@ -43,7 +44,7 @@ internal sealed class GraphWriter(GraphProto graph)
         if (_outputs.TryGetValue(operation, out var known))
             return known;
 
-        var name = $"{operatorType.ToLowerInvariant()}/{graph.Node.Count}";
+        var name = $"{_prefix}{operatorType.ToLowerInvariant()}/{graph.Node.Count}";
         string[] outputs = [name, .. Enumerable.Range(1, count - 1).Select(i => $"{name}/{i}")];
         Add(operation, outputs);
         return _outputs[operation] = outputs;
@@ -135,6 +136,22 @@ internal sealed class GraphWriter(GraphProto graph)
         return attribute;
     }
 
+    /// <summary>Keeps generated names apart from those of a graph that already has nodes, such as an earlier fine-tuning's.</summary>
+    private static string FreePrefix(GraphProto graph)
+    {
+        if (graph.Node.Count == 0)
+            return "";
+
+        var names = graph
+            .Node.SelectMany(node => node.Output.Append(node.Name))
+            .Concat(graph.Initializer.Select(tensor => tensor.Name));
+        HashSet<string> taken = [.. names.Select(name => name.Split('/')[0])];
+        return Enumerable
+                .Range(1, int.MaxValue)
+                .Select(i => $"orleansml{i}")
+                .First(prefix => !taken.Contains(prefix)) + "/";
+    }
+
     private static NodeProto Operation(
         string operatorType,
         IReadOnlyList<string> inputs,
@@ -178,7 +195,7 @@ internal sealed class GraphWriter(GraphProto graph)
             operation.Attribute,
             operation.Domain
         );
-        node.Name = $"{operation.OpType}_{graph.Node.Count}";
+        node.Name = $"{_prefix}{operation.OpType}_{graph.Node.Count}";
         node.Output.AddRange(outputs);
         graph.Node.Add(node);
     }
@@ -189,7 +206,7 @@ internal sealed class GraphWriter(GraphProto graph)
             return known;
 
         var named = value.Clone();
-        named.Name = $"constant/{graph.Initializer.Count}";
+        named.Name = $"{_prefix}constant/{graph.Initializer.Count}";
         graph.Initializer.Add(named);
         return _constants[value] = named.Name;
     }

@@ -1,0 +1,43 @@
+using OrleansMl.Core.Graphs.Ir;
+
+namespace OrleansMl.Core.Graphs;
+
+/// <summary>Edits that apply to a whole graph.</summary>
+public static class GraphEdits
+{
+    /// <summary>Removes the nodes, constants and declarations that some tensors do not depend on, and sorts the nodes. The graph's inputs stay.</summary>
+    public static void KeepOnly(this GraphProto graph, IReadOnlyList<string> tensors)
+    {
+        var nodes = new GraphIndex(graph).NodesFor(tensors);
+        HashSet<string> used =
+        [
+            .. tensors,
+            .. nodes.SelectMany(node => node.AllInputs().Concat(node.Output)),
+        ];
+
+        graph.Node.Clear();
+        graph.Node.AddRange(nodes);
+        graph.Initializer.RemoveWhere(tensor => !used.Contains(tensor.Name));
+        graph.ValueInfo.RemoveWhere(value => !used.Contains(value.Name));
+        graph.Output.RemoveWhere(value => !tensors.Contains(value.Name));
+    }
+
+    /// <summary>Renames a tensor that a node computes, wherever it is mentioned.</summary>
+    public static void Rename(this GraphProto graph, string tensor, string name)
+    {
+        var nodes = graph.Node.SelectMany(OnnxNodes.WithNested).ToList();
+        foreach (var names in nodes.SelectMany(node => new[] { node.Input, node.Output }))
+        {
+            for (var i = names.IndexOf(tensor); i >= 0; i = names.IndexOf(tensor))
+                names[i] = name;
+        }
+
+        var graphs = nodes.SelectMany(OnnxNodes.Subgraphs).Append(graph);
+        foreach (
+            var value in graphs
+                .SelectMany(each => each.Output.Concat(each.ValueInfo))
+                .Where(value => value.Name == tensor)
+        )
+            value.Name = name;
+    }
+}

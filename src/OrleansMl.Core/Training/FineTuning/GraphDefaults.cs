@@ -1,0 +1,131 @@
+using System.Globalization;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Continuing;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>Decides the training settings that the configuration of an imported graph leaves open.</summary>
+internal static class GraphDefaults
+{
+    /// <summary>Below this many parameters, a graph trains as fast as a configured network.</summary>
+    private const long LargeModel = 1_000_000;
+
+    private const int MaxBatchSize = 32;
+    private const int EvaluationBatchSize = 64;
+
+    /// <summary>The steps that a pretrained model usually needs on a small dataset.</summary>
+    private const int Steps = 300;
+
+    private const int MinEpochs = 3;
+    private const int MaxEpochs = 20;
+
+    /// <summary>Adapters, a lone head and small models start far from a solution.</summary>
+    private const double FastRate = 1e-3;
+
+    /// <summary>Larger steps destroy what a large model has learned in pretraining.</summary>
+    private const double CarefulRate = 1e-4;
+
+    /// <summary>Returns the configuration with these settings, and what was chosen.</summary>
+    public static (TrainingConfig Config, IReadOnlyList<ChosenKey> Chosen) Decide(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart start
+    )
+    {
+        var rows = RowsOf(dataset, "train");
+        List<ChosenKey> chosen = [];
+        if (config.Rows is LearntRows.New)
+        {
+            (config, chosen) = AutomaticSettings.Replay(config, dataset, start);
+            rows = Math.Min(
+                rows,
+                AutomaticSettings.NewTrainingRows(dataset, start) + (config.Replay ?? 0)
+            );
+        }
+
+        var isLarge =
+            start.Graph!.Source.Parameters.Sum(parameter => parameter.Elements()) >= LargeModel;
+        var trainsFew =
+            config.Lora is not null
+            || config.StartFrom?.Rates.GetValueOrDefault(LearningRateMultipliers.Trunk, 1) == 0;
+        var trainer = config.Trainer;
+        var batchSize = Choose("batch_size", trainer.BatchSize, BatchSizeOf(config, rows));
+        trainer = trainer with
+        {
+            BatchSize = batchSize,
+            EvaluationBatchSize = Choose(
+                "evaluation_batch_size",
+                trainer.EvaluationBatchSize,
+                Math.Min(EvaluationBatchSize, Math.Max(2 * batchSize, 16))
+            ),
+            Epochs = config.Online is null
+                ? Choose("epochs", trainer.Epochs, EpochsOf(config, rows, batchSize, isLarge))
+                : trainer.Epochs,
+            Optimizer = trainer.Optimizer with
+            {
+                LearningRate = Choose(
+                    "optimizer.learning_rate",
+                    trainer.Optimizer.LearningRate,
+                    isLarge && !trainsFew ? CarefulRate : FastRate
+                ),
+            },
+        };
+
+        if (
+            config is { Privacy: null, Online: null, Trainer.EarlyStopping: null }
+            && !config.HasKey("trainer.epochs")
+            && StepDefaults.EarlyStopping(trainer.Epochs, RowsOf(dataset, "validation"))
+                is { } stopping
+        )
+        {
+            trainer = trainer with { EarlyStopping = stopping };
+            chosen.Add(
+                new(
+                    "trainer.early_stopping",
+                    $"{{ metric: {stopping.Metric}, patience: {stopping.Patience} }}"
+                )
+            );
+        }
+        return (config with { Trainer = trainer }, chosen);
+
+        T Choose<T>(string key, T configured, T value)
+            where T : IFormattable
+        {
+            if (config.HasKey($"trainer.{key}"))
+                return configured;
+
+            chosen.Add(
+                new ChosenKey($"trainer.{key}", value.ToString(null, CultureInfo.InvariantCulture))
+            );
+            return value;
+        }
+    }
+
+    private static int BatchSizeOf(TrainingConfig config, long rows) =>
+        config switch
+        {
+            { Online: not null } => 1,
+            { Privacy: not null } => Math.Max(1, StepDefaults.PrivateBatchSize(rows)),
+            _ => Math.Min(MaxBatchSize, StepDefaults.BatchSize(rows)),
+        };
+
+    private static int EpochsOf(TrainingConfig config, long rows, int batchSize, bool isLarge)
+    {
+        if (config.Privacy is not null)
+            return isLarge ? MinEpochs : StepDefaults.PrivateEpochs;
+
+        return isLarge || config.Rows is LearntRows.New
+            ? (int)
+                Math.Clamp(
+                    Steps / Math.Max(1, TrainingSteps.PerEpoch(rows, batchSize)),
+                    MinEpochs,
+                    MaxEpochs
+                )
+            : StepDefaults.Epochs(rows, batchSize);
+    }
+
+    private static long RowsOf(DatasetManifest dataset, string split) =>
+        dataset.Statistics.FirstOrDefault(statistics => statistics.Split == split)?.Rows ?? 0;
+}

@@ -1,0 +1,26 @@
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>An input of an imported graph, and the features that fill it.</summary>
+/// <param name="Tensor">The input as callers see it.</param>
+/// <param name="Features">The number of consecutive inputs of the plan whose values it takes.</param>
+/// <param name="RowShape">The dimensions of one row in training.</param>
+/// <param name="IsChannelsFirst">Whether it takes an image as channels × height × width.</param>
+public sealed record GraphInput(
+    TensorSignature Tensor,
+    int Features,
+    IReadOnlyList<long> RowShape,
+    bool IsChannelsFirst
+)
+{
+    /// <summary>Returns whether the graph takes floating-point numbers here, so that gradients exist.</summary>
+    public bool IsContinuous() => Tensor.Datatype is "FP32" or "FP64";
+
+    /// <summary>Returns whether it marks the tokens that count, as in Hugging Face models.</summary>
+    public bool IsAttentionMask() =>
+        Tensor.Name.EndsWith("attention_mask", StringComparison.Ordinal);
+
+    /// <summary>Returns a value that every such input accepts: 1 for an attention mask, and otherwise 0.</summary>
+    public int NeutralValue() => IsAttentionMask() ? 1 : 0;
+}

@@ -1,0 +1,334 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>Matches the input features to the inputs of an imported graph. Their values reach the graph unscaled.</summary>
+internal sealed class GraphInputPlanner(
+    TrainingConfig config,
+    PlannedColumns columns,
+    GraphStart start,
+    List<string> notes
+)
+{
+    /// <summary>Rows are held as FP32, which skips integers above this.</summary>
+    private const double MaxExactInteger = 1 << 24;
+
+    private readonly List<InputPlan> _features = [];
+
+    /// <summary>The planned features, in the order in which the graph's inputs take them.</summary>
+    public IReadOnlyList<InputPlan> Features => _features;
+
+    private PlanReading Reading => columns.Reading;
+
+    /// <summary>Returns the graph inputs that have features, or null when errors were reported.</summary>
+    public IReadOnlyList<GraphInput>? Plan()
+    {
+        var tensors = start.Source.Model.Graph.Input.Select(SignatureOf).ToList();
+        var matched = tensors.ToDictionary(tensor => tensor.Name, ByName);
+        var free = config.Inputs.Except(matched.Values.SelectMany(features => features)).ToList();
+        var open = tensors.FindAll(tensor => matched[tensor.Name].Count == 0);
+        if (
+            open is [{ Columns: null } only]
+            && free.Count > 0
+            && (tensors.Count == 1 || free.Count == 1)
+        )
+        {
+            notes.Add(
+                $"The graph's input '{only.Name}' reads {GraphText.Names(free.Select(feature => feature.Column))}{(free.Count > 1 ? ", in this order" : "")}."
+            );
+            (matched[only.Name], free) = (free, []);
+        }
+
+        foreach (var feature in free)
+            Reading.ReportKey(
+                PathOf(feature),
+                "name",
+                $"the graph has no input '{feature.Name}'; expected one of {GraphText.Names(tensors.SelectMany(tensor => tensor.Columns ?? [tensor.Name]))}."
+            );
+
+        List<GraphInput?> inputs =
+        [
+            .. tensors
+                .Where(tensor => matched[tensor.Name].Count > 0)
+                .Select(tensor => Plan(tensor, matched[tensor.Name])),
+        ];
+        return Reading.Failed ? null : [.. inputs.OfType<GraphInput>()];
+    }
+
+    /// <summary>Returns the dimensions of one row that hold a number of values, with at most one open dimension filled in; null if there are none.</summary>
+    private static List<long>? Fit(IReadOnlyList<long> row, long values)
+    {
+        var known = row.Where(size => size > 0).Aggregate(1.0, (product, size) => product * size);
+        return row.Count(size => size < 0) switch
+        {
+            0 when known == values => [.. row],
+            1 when values % known == 0 =>
+            [
+                .. row.Select(size => size < 0 ? (long)(values / known) : size),
+            ],
+            _ => null,
+        };
+    }
+
+    private static (List<long>? Shape, bool IsChannelsFirst) FitImage(
+        IReadOnlyList<long> row,
+        ImageTransform image
+    )
+    {
+        List<long> first = [image.Channels, image.Height, image.Width];
+        List<long> last = [image.Height, image.Width, image.Channels];
+        if (Allows(first) && (row[0] > 0 || row[2] < 0))
+            return (first, true);
+        if (Allows(last))
+            return (last, false);
+        if (image.Channels == 1 && Allows(first[1..]))
+            return (first[1..], false);
+        return (
+            row.Count == 1 ? Fit(row, (long)image.Height * image.Width * image.Channels) : null,
+            false
+        );
+
+        bool Allows(List<long> shape) =>
+            row.Count == shape.Count
+            && row.Zip(shape).All(size => size.First < 0 || size.First == size.Second);
+    }
+
+    private TensorSignature SignatureOf(ValueInfoProto input)
+    {
+        var tensor =
+            start.Signature.Inputs.FirstOrDefault(each => each.Name == input.Name)
+            ?? new TensorSignature
+            {
+                Name = input.Name,
+                Datatype = "FP32",
+                Shape = input.Shape() ?? [],
+            };
+        return tensor with
+        {
+            Datatype = tensor.Datatype == "FP16" ? "FP32" : tensor.Datatype,
+            Shape = tensor.Shape.Count == 0 ? [] : [-1, .. tensor.Shape.Skip(1)],
+        };
+    }
+
+    private List<InputFeatureConfig> ByName(TensorSignature tensor)
+    {
+        if (
+            Find(tensor.Name) is { } whole
+            && (tensor.Columns is null || whole.Type is FeatureType.Vector)
+        )
+            return [whole];
+
+        return
+        [
+            .. (tensor.Columns ?? [tensor.Column ?? tensor.Name])
+                .Select(Find)
+                .OfType<InputFeatureConfig>(),
+        ];
+
+        InputFeatureConfig? Find(string name) =>
+            config.Inputs.FirstOrDefault(feature => feature.Name == name)
+            ?? config.Inputs.FirstOrDefault(feature => feature.Column == name)
+            ?? config.Inputs.FirstOrDefault(feature => GraphColumns.Matches(name, feature.Name));
+    }
+
+    private GraphInput? Plan(TensorSignature tensor, List<InputFeatureConfig> features)
+    {
+        var path = PathOf(features[0]);
+        var planned = features
+            .Select(feature => PlanFeature(feature, tensor))
+            .OfType<InputPlan>()
+            .ToList();
+        if (planned.Count < features.Count)
+            return null;
+
+        if (
+            planned.Count > 1
+            && planned.Exists(feature => feature.Transform is not NumberTransform)
+        )
+            return Reading.Refuse<GraphInput>(
+                path,
+                "name",
+                $"the graph's input '{tensor.Name}' takes one image, one vector or several numbers, but got {GraphText.Names(features.Select(feature => feature.Name))}."
+            );
+        if (tensor.Shape.Count == 0)
+            return Reading.Refuse<GraphInput>(
+                path,
+                "name",
+                $"the graph's input '{tensor.Name}' has no batch dimension; export the model with a shape for every input."
+            );
+
+        List<long> row = [.. tensor.Shape.Skip(1)];
+        var values = planned.Sum(feature => (long)feature.Width);
+        var (shape, isChannelsFirst) = planned[0].Transform is ImageTransform image
+            ? FitImage(row, image)
+            : (Fit(row, values), false);
+        if (shape is null)
+            return Reading.Refuse<GraphInput>(
+                path,
+                "column",
+                $"the graph's input '{tensor.Name}' has the shape {GraphText.Shape(row)}, but {Describe(tensor, planned, values)}."
+            );
+
+        _features.AddRange(planned);
+        var isTable = planned.Count > 1;
+        var served = tensor with
+        {
+            Column = isTable || planned[0].Column == tensor.Name ? null : planned[0].Column,
+            Columns = isTable ? [.. planned.Select(feature => feature.Column)] : null,
+            Feature = isTable ? null : planned[0].Source?.Feature,
+        };
+        return new GraphInput(served, planned.Count, shape, isChannelsFirst);
+    }
+
+    private static string Describe(TensorSignature tensor, List<InputPlan> planned, long values)
+    {
+        if (planned[0].Transform is ImageTransform image)
+            return $"'{planned[0].Column}' has images of {image.Height} × {image.Width} pixels and {Plurals.Count(image.Channels, "channel")}";
+
+        var lacking = tensor
+            .Columns?.Where(name =>
+                !planned.Exists(feature =>
+                    GraphColumns.Matches(name, feature.Column) || name == feature.Name
+                )
+            )
+            .ToList();
+        return lacking is { Count: > 0 } && planned[0].Transform is NumberTransform
+            ? $"input_features lacks its columns {GraphText.Names(lacking)}"
+            : $"a row of {GraphText.Names(planned.Select(feature => feature.Column))} has {Plurals.Count(values, "value")}";
+    }
+
+    private InputPlan? PlanFeature(InputFeatureConfig feature, TensorSignature tensor)
+    {
+        var path = PathOf(feature);
+        if (
+            feature.Type
+                is not (
+                    FeatureType.Number
+                    or FeatureType.Binary
+                    or FeatureType.Vector
+                    or FeatureType.Image
+                )
+            || tensor.Datatype == "BYTES"
+        )
+            return Reading.Refuse<InputPlan>(
+                path,
+                "type",
+                $"an imported graph is trained on numeric inputs; expected the type number, binary, vector or image, got {feature.Type.ToString().ToLowerInvariant()} for the {tensor.Datatype} input '{tensor.Name}'. Store token IDs in a vector column."
+            );
+
+        CheckUnprocessed(feature, path);
+        if (columns.Find(feature.Column, feature.Type, path) is not { } column)
+            return null;
+
+        if (column.Missing > 0 && !(tensor.AllowsMissing && feature.Type is FeatureType.Number))
+            return column.Refuse<InputPlan>(
+                "column",
+                $"'{column.Name}' has missing values in {Plurals.Count(column.Missing, "row")}, which the graph's input '{tensor.Name}' does not accept; import the dataset without those rows."
+            );
+        if (
+            feature.Type is FeatureType.Number or FeatureType.Vector
+            && tensor.Datatype is not ("FP32" or "FP64")
+        )
+            CheckIntegers(column, tensor);
+
+        var (transform, width) = TransformOf(column);
+        return new InputPlan(feature.Name, column.Name, transform, [], width)
+        {
+            Source = column.Column,
+        };
+    }
+
+    private static (InputTransform, int Width) TransformOf(PlannedColumn column) =>
+        column.Column.Shape switch
+        {
+            [var height, var width, var channels] => (
+                new ImageTransform(
+                    height,
+                    width,
+                    channels,
+                    new float[channels],
+                    [.. Enumerable.Repeat(1f / byte.MaxValue, channels)]
+                ),
+                height * width * channels
+            ),
+            [var length] => (
+                new VectorTransform(length, new float[length], [.. Enumerable.Repeat(1f, length)]),
+                length
+            ),
+            _ => (new NumberTransform(Fill: double.NaN, Shift: 0, Scale: 1), 1),
+        };
+
+    private void CheckUnprocessed(InputFeatureConfig feature, string path)
+    {
+        foreach (
+            var key in (string[])
+                ["encoder", "preprocessing.scaling", "preprocessing.missing", "preprocessing.fill"]
+        )
+        {
+            if (
+                config.HasKey($"{path}.{key}")
+                && (
+                    key != "preprocessing.scaling"
+                    || feature.Preprocessing.Scaling is not ScalingKind.None
+                )
+            )
+                Reading.ReportKey(
+                    $"{path}.{key}",
+                    "an imported graph gets its inputs unchanged, as it does when it is served. Remove this setting, and make the preprocessing part of the model before you export it."
+                );
+        }
+    }
+
+    private void CheckIntegers(PlannedColumn column, TensorSignature tensor)
+    {
+        var seen = column
+            .Splits.SelectMany(split =>
+                split
+                    .Quantiles.Select(point => point.Value)
+                    .Append(split.Minimum ?? 0)
+                    .Append(split.Maximum ?? 0)
+            )
+            .ToList();
+        var (low, high, what) = RangeOf(tensor);
+        foreach (
+            var value in seen.Where(value => value % 1 != 0 || value < low || value > high)
+                .OrderDescending()
+                .Take(1)
+        )
+            column.Refuse<bool>(
+                "column",
+                $"the graph's input '{tensor.Name}' takes {what} from {low:0} to {high:0}, but '{column.Name}' contains {value}."
+            );
+    }
+
+    /// <summary>Returns the values that an integer input can take. An index past an embedding table would fail only in the step that reaches its row.</summary>
+    private (double Low, double High, string What) RangeOf(TensorSignature tensor)
+    {
+        var index = start.Source.Index;
+        var tables = index
+            .UsesOf(tensor.Name)
+            .Where(use => use is ({ OpType: "Gather" } node, 1) && node.Integer("axis") == 0)
+            .Select(use => index.InitializerOf(use.Node.Input[0])?.Dims.FirstOrDefault());
+        if (tables.Min() is { } rows)
+            return (0, Math.Min(MaxExactInteger, rows - 1), "token IDs");
+
+        var (low, high) = tensor.Datatype switch
+        {
+            "BOOL" => (0, 1),
+            "UINT8" => (0, byte.MaxValue),
+            "INT8" => (sbyte.MinValue, sbyte.MaxValue),
+            "INT16" => (short.MinValue, short.MaxValue),
+            _ => (-MaxExactInteger, MaxExactInteger),
+        };
+        return (low, high, "integers");
+    }
+
+    private string PathOf(InputFeatureConfig feature) =>
+        $"input_features[{config.Inputs.Index().First(each => ReferenceEquals(each.Item, feature)).Index}]";
+}

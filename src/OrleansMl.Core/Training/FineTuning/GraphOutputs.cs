@@ -1,0 +1,119 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Continuing;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>Decides what becomes of an imported graph's own outputs, which are served after the heads' outputs.</summary>
+internal static class GraphOutputs
+{
+    /// <summary>Returns the graph's plan with the outputs that it keeps and the tensors that it renames.</summary>
+    public static GraphPlan Plan(
+        ModelPlan model,
+        ModelStart start,
+        PlanReading reading,
+        List<string> notes
+    )
+    {
+        var (graph, source) = (model.Graph!, start.Graph!.Source);
+        var tensors = graph.Readouts().Select(readout => readout.Tensor).ToList();
+        var kept = Candidates(start)
+            .Where(output => IsKept(model, source, tensors, output.Name))
+            .ToList();
+
+        var nodes = source.Index.NodesFor([.. tensors, .. kept.Select(output => output.Name)]);
+        HashSet<string> computed = [.. nodes.SelectMany(node => node.Output)];
+        HashSet<string> stored = [.. nodes.SelectMany(node => node.Input).Except(computed)];
+        Dictionary<string, string> renamed = [];
+        foreach (
+            var name in PlanSignature
+                .Of(model)
+                .Outputs.Select(output => output.Name)
+                .Where(computed.Contains)
+        )
+            renamed[name] = FreeName($"{name}_scores", [.. source.Index.Names]);
+
+        var added = model
+            .Heads.Where(head => head.Layers.Count > 0)
+            .Select(head =>
+                ParameterNames.OfLayers(ParameterNames.Head(head.Name), head.Layers)[0].Name
+            );
+        foreach (
+            var name in PlanSignature
+                .Of(model)
+                .Outputs.Select(output => output.Name)
+                .Concat(added)
+                .Where(stored.Contains)
+        )
+            reading.ReportKey(
+                "output_features",
+                $"the graph already has an input or a parameter named '{name}'; give the output feature another name."
+            );
+
+        var dropped = Candidates(start)
+            .Except(kept)
+            .Select(output => output.Name)
+            .Except(model.Heads.Select(head => head.Name))
+            .ToList();
+        if (dropped.Count > 0)
+            notes.Add(
+                $"The fine-tuned version does not return {GraphText.Names(dropped)} of {start.Version}."
+            );
+        notes.AddRange(
+            kept.Where(output => renamed.ContainsKey(output.Name))
+                .Select(output =>
+                    $"The output feature '{output.Name}' returns the predicted class, so the graph's output of that name is served as '{renamed[output.Name]}'."
+                )
+        );
+
+        return graph with
+        {
+            Renamed = renamed,
+            KeptOutputs =
+            [
+                .. kept.Select(output =>
+                    output with
+                    {
+                        Name = renamed.GetValueOrDefault(output.Name, output.Name),
+                        Datatype = output.Datatype == "FP16" ? "FP32" : output.Datatype,
+                        Shape = graph.IsRowByRow ? [-1, .. output.Shape.Skip(1)] : output.Shape,
+                        Column = null,
+                    }
+                ),
+            ],
+        };
+    }
+
+    /// <summary>Returns the version's outputs, except the class labels and probabilities that the heads replace.</summary>
+    private static IEnumerable<TensorSignature> Candidates(ModelStart start)
+    {
+        var signature = start.Graph!.Signature;
+        return start.Plan.Graph?.KeptOutputs
+            ?? signature.Outputs.Where(output =>
+                output.Name != signature.LabelOutput && output.Name != signature.ProbabilitiesOutput
+            );
+    }
+
+    // An output with parameters of its own would be stale after training. The features under a new head are too large to return with each prediction.
+    private static bool IsKept(
+        ModelPlan model,
+        Graphs.TrainableGraph source,
+        List<string> tensors,
+        string output
+    ) =>
+        model.Heads.Any(head => head.Layers.Count == 0)
+        && !model.Heads.Any(head => head.Name == output && head.Type is FeatureType.Number)
+        && source.FloatOutputs.Contains(output)
+        && !source.ParametersOf([output]).Except(source.ParametersOf(tensors)).Any()
+        && source
+            .InputsOf([output])
+            .All(needed => model.Graph!.Inputs.Any(input => input.Tensor.Name == needed.Name));
+
+    private static string FreeName(string name, HashSet<string> taken)
+    {
+        while (taken.Contains(name))
+            name += "_";
+        return name;
+    }
+}

@@ -1,0 +1,227 @@
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Continuing;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>Plans the fine-tuning of an imported ONNX graph.</summary>
+internal static class GraphPlanner
+{
+    /// <summary>The nodes that decode an ordinal output need <c>CumSum</c> and <c>GreaterOrEqual</c>.</summary>
+    private const int OrdinalOpset = 12;
+
+    /// <summary>Returns the model, the same with only the heads that the start version has, and notes; null when errors were reported.</summary>
+    public static (ModelPlan Model, ModelPlan Reused, IReadOnlyList<string> Notes)? Plan(
+        TrainingConfig config,
+        PlannedColumns columns,
+        ModelStart start
+    )
+    {
+        var (source, reading) = (start.Graph!.Source, columns.Reading);
+        CheckSettings(config, start, reading);
+        if (reading.Failed)
+            return null;
+
+        List<string> notes = [];
+        var inputPlanner = new GraphInputPlanner(config, columns, start.Graph, notes);
+        if (inputPlanner.Plan() is not { } inputs)
+            return null;
+
+        var headPlanner = new GraphHeadPlanner(
+            config,
+            columns,
+            start,
+            new GraphReadouts(start.Graph, inputs, reading),
+            notes
+        );
+        List<PlannedHead> heads =
+        [
+            .. config.Outputs.SelectMany(
+                (output, i) => headPlanner.Plan(output, $"output_features[{i}]")
+            ),
+        ];
+        if (reading.Failed || !CheckConnections(config, start, inputs, heads, reading))
+            return null;
+
+        var graph = new GraphPlan(inputs, [.. heads.Select(head => head.Source)], [], [])
+        {
+            IsRowByRow = source.Model.Graph.Input.Any(input =>
+                input.Shape() is [1, ..] && inputs.Any(bound => bound.Tensor.Name == input.Name)
+            ),
+            Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut,
+        };
+        var weights = new GraphWeightPlanner(config, source, heads, reading);
+        var model = new ModelPlan(
+            inputPlanner.Features,
+            [],
+            graph.Readouts().Sum(readout => readout.Width),
+            [.. heads.Select(head => head.Head)]
+        )
+        {
+            Graph = WithWeights(graph, weights, config, reading, notes),
+        };
+        model = model with { Graph = GraphOutputs.Plan(model, start, reading, notes) };
+        notes.InsertRange(0, Describe(model, start, weights.Total));
+
+        return reading.Failed
+            ? null
+            : (
+                model,
+                model with
+                {
+                    Heads = [.. heads.Select(head => head.Then).OfType<HeadPlan>()],
+                },
+                notes
+            );
+    }
+
+    private static void CheckSettings(TrainingConfig config, ModelStart start, PlanReading reading)
+    {
+        var source = start.Graph!.Source;
+        if (
+            config.StartFrom!.Cut is null
+            && source.FindObstacle() is { } obstacle
+            && (source.FloatOutputs.Count == 0 || start.Plan.Graph is null)
+        )
+            reading.ReportKey(
+                "start_from",
+                $"{start.Version} cannot be trained, because {obstacle}."
+            );
+        else if (source.FloatOutputs.Count == 0)
+            reading.ReportKey(
+                "start_from",
+                $"{start.Version} cannot be trained, because it has no floating-point output."
+            );
+
+        if (
+            source.Parameters.Sum(parameter => parameter.Elements()) is var count
+            && count > reading.Network.MaxParameters
+        )
+            reading.ReportKey(
+                "start_from",
+                $"{start.Version} has {count:N0} parameters, but at most {reading.Network.MaxParameters:N0} can be trained."
+            );
+        if (config.HasKey("combiner"))
+            reading.ReportKey(
+                "combiner",
+                $"the layers of {start.Version} are those of its ONNX graph; remove this setting."
+            );
+        if (config is { Lora: not null, Trainer.Optimizer.Keep: true })
+            reading.ReportKey(
+                "trainer.optimizer.keep",
+                "adapters are merged after each run, so their optimizer state cannot be reused; remove this setting or 'lora'."
+            );
+
+        foreach (var (i, output) in config.Outputs.Index())
+        {
+            if (output.Type is FeatureType.Representation)
+                reading.ReportKey(
+                    $"output_features[{i}].type",
+                    "an imported graph needs labels; self-supervised training is available only for configured networks."
+                );
+            if (output.Type is FeatureType.Ordinal && source.Model.Opset < OrdinalOpset)
+                reading.ReportKey(
+                    $"output_features[{i}].type",
+                    $"an ordinal output needs opset {OrdinalOpset} or later, but {start.Version} uses opset {source.Model.Opset}; use type: category."
+                );
+        }
+    }
+
+    private static bool CheckConnections(
+        TrainingConfig config,
+        ModelStart start,
+        IReadOnlyList<GraphInput> inputs,
+        List<PlannedHead> heads,
+        PlanReading reading
+    )
+    {
+        var source = start.Graph!.Source;
+        List<string> tensors = [.. heads.Select(head => head.Source.Readout.Tensor).Distinct()];
+
+        // A model that is a single dense layer leaves no weights once that layer is replaced.
+        if (
+            source.Index.NodesFor(tensors).Count > 0
+            && source.FindObstacle(tensors) is { } obstacle
+        )
+            reading.ReportKey(
+                "start_from",
+                $"{start.Version} cannot be trained, because {obstacle}."
+            );
+
+        var needed = source.InputsOf(tensors).Select(input => input.Name).ToList();
+        var given = inputs.Select(input => input.Tensor.Name).ToList();
+        if (needed.Except(given).ToList() is [_, ..] lacking)
+            reading.ReportKey(
+                "input_features",
+                $"the graph also needs {GraphText.Names(lacking)}; add an input feature of that name for each."
+            );
+        if (
+            given
+                .Except(needed)
+                .Except(heads.Select(head => head.Source.Readout.Mask))
+                .Any(name => source.Index.UsesOf(name!).Any()) && config.StartFrom!.Cut is { } cut
+        )
+            reading.ReportKey(
+                "start_from.cut",
+                $"'{cut}' does not depend on {GraphText.Names(given.Except(needed))}; remove these input features, or cut the graph later."
+            );
+
+        if (
+            config.Trainer.Adversarial is not null
+            && inputs.FirstOrDefault(input => !input.IsContinuous()) is { } discrete
+        )
+            reading.ReportKey(
+                "trainer.adversarial",
+                $"adversarial training needs gradients of the inputs, but '{discrete.Tensor.Name}' takes {discrete.Tensor.Datatype}; remove this setting."
+            );
+        return !reading.Failed;
+    }
+
+    private static GraphPlan WithWeights(
+        GraphPlan graph,
+        GraphWeightPlanner planner,
+        TrainingConfig config,
+        PlanReading reading,
+        List<string> notes
+    )
+    {
+        var trained = planner.Trained();
+        var statistics = planner.StatisticsOf(trained);
+        if (config.Privacy is not null && statistics is [var first, ..])
+            reading.ReportKey(
+                "privacy",
+                $"the graph has batch normalization ('{first.Path}'), which mixes the rows of a batch and so breaks differential privacy. Freeze those layers with start_from.rates, such as {{ trunk: 0 }}, or use a model with layer or group normalization."
+            );
+
+        if (
+            statistics.Count > 0
+            && (graph.IsRowByRow || config.Online is not null || config.Trainer.BatchSize == 1)
+        )
+        {
+            notes.Add(
+                "Batch normalization keeps its stored statistics, because the graph sees single rows in this run."
+            );
+            statistics = [];
+        }
+        return graph with { Weights = [.. trained, .. statistics], Adapters = planner.Adapters() };
+    }
+
+    private static IEnumerable<string> Describe(ModelPlan model, ModelStart start, long total)
+    {
+        var graph = model.Graph!;
+        var adapters = graph.Adapters is [var first, ..]
+            ? $", with adapters of rank {first.Rank} on {Plurals.Count(graph.Adapters.Count, "matrix", "matrices")}"
+            : "";
+        yield return $"Fine-tuning the ONNX graph of {start.Version}, which has {total:N0} parameters: {ParameterCount.Of(model):N0} are trained{adapters}.";
+
+        if (model.Inputs.Any(input => input.Transform is ImageTransform))
+            yield return "The graph gets pixel values from 0 to 255, in training and when it is served.";
+        if (start.Graph!.Source.WasHalfPrecision)
+            yield return $"{start.Version} uses 16-bit floats. The fine-tuned version stores, takes and returns FP32.";
+        if (graph.IsRowByRow)
+            yield return "The graph's batch size is fixed at 1, so it runs one row at a time. To train faster, export it with a dynamic batch dimension.";
+    }
+}

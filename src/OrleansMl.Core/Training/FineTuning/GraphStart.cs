@@ -1,0 +1,47 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Continuing;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>The ONNX graph of a version that was imported, or fine-tuned from an imported one.</summary>
+/// <param name="Source">The graph.</param>
+/// <param name="Signature">The version's signature, which has the class labels and column names that the file lacks.</param>
+public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
+{
+    /// <summary>
+    /// Runs the graph and returns the dimensions of one row of a tensor. Only a worker can do that. Without it, a plan assumes a width of
+    /// 1 where the file declares none.
+    /// </summary>
+    public Func<IReadOnlyList<GraphInput>, string, IReadOnlyList<long>>? Measure { get; init; }
+
+    /// <summary>Reads a version's file, which must outlive the result. The plan of the result is empty unless the graph was fine-tuned before.</summary>
+    /// <exception cref="InvalidInputException">The file is malformed or too large.</exception>
+    public static ModelStart Read(
+        string version,
+        string path,
+        ModelSignature signature,
+        DatasetVersionId? dataset
+    )
+    {
+        try
+        {
+            var source = TrainableGraph.Read(path);
+            using var file = File.OpenRead(path);
+            var plan = PlanFile.Find(file) is { Graph: not null } earlier
+                ? earlier
+                : new ModelPlan([], [], 0, []);
+            return new ModelStart(version, plan, dataset) { Graph = new(source, signature) };
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidInputException(
+                $"{version} cannot be trained, because {error.Message}",
+                error
+            );
+        }
+    }
+}

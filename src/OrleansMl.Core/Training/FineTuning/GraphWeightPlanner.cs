@@ -1,0 +1,186 @@
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Continuing;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>Decides which parameters of an imported graph a run trains, directly or through adapters.</summary>
+internal sealed class GraphWeightPlanner
+{
+    private readonly TrainingConfig _config;
+    private readonly TrainableGraph _graph;
+    private readonly PlanReading _reading;
+    private readonly IReadOnlyList<GraphParameter> _parameters;
+    private readonly List<GraphWeight> _weights;
+    private readonly LearningRateMultipliers _rates;
+
+    /// <summary>Looks at the parameters that the heads depend on.</summary>
+    public GraphWeightPlanner(
+        TrainingConfig config,
+        TrainableGraph graph,
+        IReadOnlyList<PlannedHead> heads,
+        PlanReading reading
+    )
+    {
+        (_config, _graph, _reading) = (config, graph, reading);
+        _parameters = graph.ParametersOf([.. heads.Select(head => head.Source.Readout.Tensor)]);
+        var final = heads
+            .Where(head => head.Head.Layers.Count == 0)
+            .Select(head => FinalLayer.Find(graph.Index, head.Source.Readout.Tensor))
+            .SelectMany(layer => new[] { layer?.Weight, layer?.Bias })
+            .ToHashSet();
+        _weights =
+        [
+            .. _parameters
+                .Where(parameter => parameter.StatisticOf is null)
+                .Select(parameter =>
+                    ToWeight(parameter) with
+                    {
+                        IsHead = final.Contains(parameter.Name),
+                    }
+                ),
+        ];
+        _rates = new LearningRateMultipliers(config.StartFrom!, _weights);
+        CheckParts([
+            .. heads
+                .SelectMany(head =>
+                    ParameterNames.OfLayers(ParameterNames.Head(head.Head.Name), head.Head.Layers)
+                )
+                .Select(array => array.Name),
+        ]);
+    }
+
+    /// <summary>The number of the graph's weights that the heads depend on, trained or not.</summary>
+    public long Total => _weights.Sum(weight => weight.ToSpec().Elements);
+
+    /// <summary>Returns the weights that are trained directly.</summary>
+    public List<GraphWeight> Trained()
+    {
+        HashSet<string> frozen =
+        [
+            .. _parameters
+                .Where(parameter => parameter.IsFrozen)
+                .Select(parameter => parameter.Name),
+        ];
+
+        // A multiplier for a part that the author froze entirely can only mean that it should be trained.
+        var parts = _config
+            .StartFrom!.Rates.Where(rate => rate.Value > 0)
+            .Select(rate =>
+                _weights
+                    .Where(weight => LearningRateMultipliers.Covers(rate.Key, weight))
+                    .Select(weight => weight.Name)
+                    .ToList()
+            );
+        frozen.ExceptWith([.. parts.Where(frozen.IsSupersetOf).SelectMany(part => part)]);
+
+        return _weights.FindAll(weight =>
+            (_config.Lora is null || weight.IsHead)
+            && !frozen.Contains(weight.Name)
+            && HasRate(weight)
+        );
+    }
+
+    /// <summary>Returns the running statistics of the batch normalization layers among some weights.</summary>
+    public List<GraphWeight> StatisticsOf(IEnumerable<GraphWeight> trained)
+    {
+        HashSet<string?> scales = [.. trained.Select(weight => weight.Name)];
+        return
+        [
+            .. _parameters
+                .Where(parameter => scales.Contains(parameter.StatisticOf))
+                .Select(parameter => ToWeight(parameter) with { IsStatistic = true }),
+        ];
+    }
+
+    /// <summary>Returns the adapters that the configuration asks for.</summary>
+    public List<LoraAdapter> Adapters()
+    {
+        if (_config.Lora is not { } lora)
+            return [];
+
+        var scale = (float)(lora.Alpha / lora.Rank ?? 2);
+        List<LoraAdapter> all = [];
+        foreach (var weight in _weights.Where(weight => !weight.IsHead))
+        {
+            if (MatrixProducts.With(_graph.Index, weight.Name) is [var product, ..])
+                all.Add(
+                    new LoraAdapter(
+                        weight,
+                        MatrixProducts.Of(_graph.Index, product)!.Value.IsTransposed,
+                        lora.Rank,
+                        scale
+                    )
+                );
+        }
+
+        if (all.Count == 0)
+            _reading.ReportKey(
+                "lora",
+                "the graph has no matrix product before its final layer, and convolutions and recurrent layers get no adapters. Remove this setting, and freeze parts with start_from.rates instead."
+            );
+        foreach (
+            var (i, target) in lora
+                .Targets.Index()
+                .Where(target =>
+                    all.Count > 0 && !all.Exists(adapter => IsTarget(adapter, target.Item))
+                )
+        )
+            _reading.ReportKey(
+                "lora",
+                $"targets[{i}]",
+                $"no matrix product has '{target}' in its path. The paths are {GraphText.Names(all.Select(adapter => adapter.Matrix.Path))}."
+            );
+
+        return all.FindAll(adapter =>
+            HasRate(adapter.Matrix)
+            && (lora.Targets.Count == 0 || lora.Targets.Any(target => IsTarget(adapter, target)))
+        );
+    }
+
+    private static bool IsTarget(LoraAdapter adapter, string target) =>
+        $".{adapter.Matrix.Path.Replace('/', '.')}.".Contains(
+            $".{target.Replace('/', '.')}.",
+            StringComparison.Ordinal
+        );
+
+    private static GraphWeight ToWeight(GraphParameter parameter) =>
+        new(parameter.Name, parameter.Path, parameter.Shape);
+
+    private bool HasRate(GraphWeight weight) => _rates.Of(weight.Name, _config.Trainer.Epochs) > 0;
+
+    private void CheckParts(List<string> newHeads)
+    {
+        foreach (var part in _config.StartFrom!.Rates.Keys)
+        {
+            if (
+                _weights.Exists(weight => LearningRateMultipliers.Covers(part, weight))
+                || newHeads.Exists(name => LearningRateMultipliers.Covers(part, name))
+            )
+                continue;
+
+            var depth = part.Count(character => character is '.' or '/');
+            var known = _weights
+                .Select(weight => Prefix(weight.Path, depth))
+                .Prepend("heads")
+                .Prepend(LearningRateMultipliers.Trunk)
+                .Distinct();
+            _reading.ReportKey(
+                "start_from.rates",
+                part,
+                $"the graph has no trainable part '{part}'{NearestName.Hint(part, [.. known])}"
+            );
+        }
+
+        static string Prefix(string path, int depth) =>
+            path[
+                ..path.Index()
+                    .Where(each => each.Item is '.' or '/')
+                    .Select(each => each.Index)
+                    .Skip(depth)
+                    .FirstOrDefault(path.Length)
+            ];
+    }
+}

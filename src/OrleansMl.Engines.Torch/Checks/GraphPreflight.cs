@@ -1,0 +1,191 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.Graphs;
+using OrleansMl.Engines.Torch.Models;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Checks;
+
+/// <summary>Checks an imported graph before the first step: it must fit into memory, and the interpreter must compute what ONNX Runtime does.</summary>
+/// <param name="job">The attempt.</param>
+/// <param name="plan">Its plan, which has a graph.</param>
+/// <param name="budget">The worker's memory.</param>
+/// <param name="device">The slot's device.</param>
+internal sealed class GraphPreflight(
+    AttemptInput job,
+    TrainingPlan plan,
+    MemoryBudget budget,
+    torch.Device device
+)
+{
+    /// <summary>The largest difference, as a fraction of the largest value of a tensor.</summary>
+    private const double Tolerance = 1e-3;
+
+    /// <summary>A trained weight has a gradient and two moments, and a checkpoint copies the weight and the moments.</summary>
+    private const int ExtraCopies = 6;
+
+    private GraphPlan Graph => plan.Model.Graph!;
+
+    private GraphStart Start => plan.Continuation!.Start.Graph!;
+
+    /// <summary>The notes about the slot.</summary>
+    public IEnumerable<string> Notes =>
+        plan.Trainer.Precision is TrainingPrecision.Bf16 && !MixedPrecision.IsSupported(device)
+            ?
+            [
+                $"The device {job.Device} has no bfloat16 arithmetic, so the model was trained in FP32.",
+            ]
+            : [];
+
+    private long WeightBytes =>
+        sizeof(float)
+        * (
+            Start
+                .Source.ParametersOf([.. Graph.Readouts().Select(readout => readout.Tensor)])
+                .Sum(parameter => parameter.Elements())
+            + (ExtraCopies * Core.Training.Architectures.ParameterCount.Of(plan.Model))
+        );
+
+    /// <summary>Checks the memory for the weights, without loading them.</summary>
+    /// <exception cref="InvalidInputException">They do not fit.</exception>
+    public void CheckWeights()
+    {
+        if (WeightBytes > budget.AvailableBytes)
+            throw new InvalidInputException(
+                $"Training {plan.Continuation!.Start.Version} needs about {ByteSize.Format(WeightBytes)} for its weights, gradients, optimizer state and checkpoints, which does not fit within {budget}. Train fewer parameters with 'lora' or start_from.rates, or raise the limit."
+            );
+    }
+
+    /// <summary>Runs some rows through the interpreter and through the reference.</summary>
+    /// <param name="tables">Supplies the rows, as a batch and as a request.</param>
+    /// <param name="reference">ONNX Runtime.</param>
+    /// <exception cref="InvalidInputException">The results differ, rows affect each other, or a batch does not fit into memory.</exception>
+    public void CheckRows(TrainingTables tables, IInferenceEngine reference)
+    {
+        var interpreted = Interpret(tables);
+        var path = Path.Combine(job.ScratchDirectory, "reference.onnx");
+        try
+        {
+            IReadOnlyList<string> outputs;
+            using (var file = File.Create(path))
+                outputs = GraphExporter.WriteTrunk(Start.Source, Graph, file);
+
+            using var session = reference.Load(path, SignatureOf(outputs));
+            var served = session
+                .Run(tables.RawInputs, [.. outputs.Distinct()])
+                .ToDictionary(output => output.Name);
+            foreach (var (i, readout) in Graph.Readouts().Index())
+            {
+                if (
+                    FindDifference(
+                        MemoryMarshal.Cast<byte, float>(served[outputs[i]].Data.Span),
+                        interpreted[i]
+                    ) is
+                    { } difference
+                )
+                    throw new InvalidInputException(
+                        $"The training engine and ONNX Runtime compute different values for the graph's tensor '{readout.Tensor}' ({difference}), so the model was not trained. Please report this error and include the ONNX file."
+                    );
+            }
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+
+    private static string? FindDifference(ReadOnlySpan<float> expected, ReadOnlySpan<float> actual)
+    {
+        if (expected.Length != actual.Length)
+            return $"expected {expected.Length:N0} values, got {actual.Length:N0}";
+
+        var largest = expected.ToArray().Max(Math.Abs);
+        for (var i = 0; i < expected.Length; i++)
+        {
+            if (!(Math.Abs(expected[i] - actual[i]) <= Tolerance * Math.Max(largest, Tolerance)))
+                return $"expected {expected[i]}, got {actual[i]}";
+        }
+        return null;
+    }
+
+    private static float[] Floats(torch.Tensor tensor) =>
+        MemoryMarshal.Cast<byte, float>(tensor.cpu().contiguous().bytes).ToArray();
+
+    /// <summary>Returns the values of each readout. The model is freed before the reference is loaded.</summary>
+    private float[][] Interpret(TrainingTables tables)
+    {
+        using var model = GraphModel.Create(plan.Model, Start.Source, plan.Trainer.Seed, device);
+        using var assembler = new BatchAssembler(tables.RawSplit, plan.Model);
+        using var scope = torch.NewDisposeScope();
+        var batch = assembler
+            .Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])])
+            .To(device);
+        CheckActivations(model, batch);
+
+        using var noGradient = torch.no_grad();
+        var together = model.Combine(batch, training: false);
+        if (!Array.TrueForAll(Floats(together), float.IsFinite))
+            throw new InvalidInputException(
+                $"{plan.Continuation!.Start.Version} returns NaN or infinity for some of the first rows, even before training. Check that the columns hold what the model expects."
+            );
+
+        var last = batch.Rows - 1;
+        if (
+            FindDifference(
+                Floats(model.Combine(batch.Slice(last, 1), training: false)),
+                Floats(together.narrow(0, last, 1))
+            ) is
+            { } difference
+        )
+            throw new InvalidInputException(
+                $"The graph's result for a row depends on the other rows of its batch ({difference}). Its inputs must have the batch as their first dimension, as with batch_first=True in PyTorch."
+            );
+
+        return
+        [
+            .. together
+                .split([.. Graph.Readouts().Select(readout => (long)readout.Width)], 1)
+                .Select(Floats),
+        ];
+    }
+
+    // A GPU falls back to micro-batches, and private training runs one row at a time.
+    private void CheckActivations(GraphModel model, Batch batch)
+    {
+        if (device.type != DeviceType.CPU || plan.Privacy is not null)
+            return;
+
+        var perRow = Math.Max(1, model.MeasureActivationBytes(batch));
+        var fitting = (budget.AvailableBytes - WeightBytes) / perRow;
+        if (fitting < plan.Trainer.BatchSize)
+            throw new InvalidInputException(
+                $"A batch of {plan.Trainer.BatchSize:N0} rows needs about {ByteSize.Format(perRow * plan.Trainer.BatchSize)} for its activations, beside {ByteSize.Format(WeightBytes)} for the weights. That does not fit within {budget}. {(fitting > 0 ? $"Set trainer.batch_size to {fitting:N0} or less" : "Freeze the first layers")}, or raise the limit."
+            );
+    }
+
+    private ModelSignature SignatureOf(IEnumerable<string> outputs) =>
+        new()
+        {
+            Inputs = [.. Graph.Inputs.Select(input => input.Tensor)],
+            Outputs =
+            [
+                .. outputs
+                    .Distinct()
+                    .Select(name => new TensorSignature
+                    {
+                        Name = name,
+                        Datatype = "FP32",
+                        Shape = [-1, -1],
+                    }),
+            ],
+            RowByRow = Graph.IsRowByRow,
+        };
+}

@@ -1,0 +1,172 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
+
+namespace OrleansMl.Engines.Torch.Export;
+
+/// <summary>Writes a fine-tuned graph: the imported nodes with the trained values in their initializers, followed by the heads.</summary>
+internal static class GraphExporter
+{
+    /// <summary>Writes the model.</summary>
+    /// <exception cref="InvalidInputException">The model does not fit into one ONNX file.</exception>
+    public static void Write(TrainedModelParameters trained, Stream destination)
+    {
+        var (plan, source) = (trained.Plan, trained.Graph!);
+        var assembly = GraphAssembly.ForServing(source, plan.Graph!);
+        var arrays = trained.Parameters.ToDictionary(array => array.Name);
+        WriteWeights(assembly.Model, plan.Graph!, arrays);
+        WriteHeads(assembly, plan, arrays);
+
+        // Listing the parameters spares the next fine-tuning from guessing them again.
+        var weights = source
+            .Parameters.Where(parameter => parameter.StatisticOf is null)
+            .ToDictionary(parameter => parameter.Name, parameter => !parameter.IsFrozen);
+        foreach (
+            var array in plan.Heads.SelectMany(head =>
+                ParameterNames.OfLayers(ParameterNames.Head(head.Name), head.Layers)
+            )
+        )
+            weights[array.Name] = true;
+        var listed = weights
+            .IntersectBy(
+                assembly.Model.Graph.Initializer.Select(tensor => tensor.Name),
+                weight => weight.Key
+            )
+            .ToDictionary();
+        assembly.Model.SetMetadata(TrainableGraph.ParametersKey, JsonSerializer.Serialize(listed));
+        assembly.Model.SetMetadata(PlanFile.Key, PlanFile.Write(plan));
+
+        Write(assembly.Model, destination);
+    }
+
+    /// <summary>Writes the trunk alone, with its original weights and one output per readout.</summary>
+    /// <returns>The names of the outputs.</returns>
+    public static IReadOnlyList<string> WriteTrunk(
+        TrainableGraph source,
+        GraphPlan plan,
+        Stream destination
+    )
+    {
+        var assembly = GraphAssembly.ForServing(source, plan);
+        var graph = assembly.Model.Graph;
+        graph.Output.Clear();
+        graph.Output.AddRange(
+            assembly
+                .Readouts.Distinct()
+                .Select(name =>
+                    OnnxExporter.ValueInfo(
+                        new()
+                        {
+                            Name = name,
+                            Datatype = "FP32",
+                            Shape = [-1, -1],
+                        },
+                        nameBatch: false
+                    )
+                )
+        );
+        Write(assembly.Model, destination);
+        return assembly.Readouts;
+    }
+
+    private static void Write(OnnxModel model, Stream destination)
+    {
+        try
+        {
+            model.Write(destination);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidInputException(
+                $"The model cannot be exported, because {error.Message}",
+                error
+            );
+        }
+    }
+
+    private static void WriteWeights(
+        OnnxModel model,
+        GraphPlan plan,
+        Dictionary<string, NamedParameter> arrays
+    )
+    {
+        var initializers = model.Graph.Initializer;
+        var positions = initializers
+            .Index()
+            .ToDictionary(tensor => tensor.Item.Name, tensor => tensor.Index);
+        foreach (var weight in plan.Weights)
+            initializers[positions[weight.Name]] = TensorProtos.Floats(
+                weight.Name,
+                weight.Shape,
+                arrays[weight.Name].Values.Span
+            );
+
+        foreach (var adapter in plan.Adapters)
+        {
+            var position = positions[adapter.Matrix.Name];
+            var matrix = model.ReadFloats(initializers[position]);
+            adapter.MergeInto(
+                matrix,
+                arrays[adapter.Down().Name].Values.Span,
+                arrays[adapter.Up().Name].Values.Span
+            );
+            initializers[position] = TensorProtos.Floats(
+                adapter.Matrix.Name,
+                adapter.Matrix.Shape,
+                matrix
+            );
+        }
+    }
+
+    private static void WriteHeads(
+        GraphAssembly assembly,
+        ModelPlan plan,
+        Dictionary<string, NamedParameter> arrays
+    )
+    {
+        var graph = assembly.Model.Graph;
+        var writer = new GraphWriter(graph);
+        var (layers, decoder) = (
+            new LayerExporter(writer, name => arrays[name]),
+            new HeadExporter(writer, plan.Heads)
+        );
+        var readouts = plan.Graph!.Readouts().Zip(assembly.Readouts).ToDictionary();
+        foreach (var (head, read) in plan.Heads.Zip(plan.Graph.Heads))
+        {
+            var x = readouts[read.Readout];
+            if (read.Width < read.Readout.Width)
+                x = writer.Node(
+                    "Gather",
+                    [
+                        x,
+                        writer.Integers([
+                            .. Enumerable.Range(read.Start, read.Width).Select(i => (long)i),
+                        ]),
+                    ],
+                    [GraphWriter.Integer("axis", 1)]
+                );
+            if (head.Layers.Count > 0)
+                x = writer.Node(
+                    "Identity",
+                    [layers.Write(head.Layers, x, ParameterNames.Head(head.Name))],
+                    output: GraphHead.ScoresOf(head.Name)
+                );
+            decoder.Write(head, x);
+        }
+
+        var kept = graph.Output.ToDictionary(output => output.Name);
+        var isKept = plan.Graph.KeptOutputs.Select(output => output.Name).ToHashSet();
+        graph.Output.Clear();
+        graph.Output.AddRange(
+            PlanSignature
+                .Of(plan)
+                .Outputs.Select(output =>
+                    isKept.Contains(output.Name)
+                        ? kept[output.Name]
+                        : OnnxExporter.ValueInfo(output, nameBatch: false)
+                )
+        );
+    }
+}

@@ -1,0 +1,175 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.Graphs;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Models;
+
+/// <summary>An imported ONNX graph as the trunk, with the heads that its plan adds. Its frozen weights are constants of the interpreter.</summary>
+internal sealed class GraphModel : TrainableModel
+{
+    private readonly TrainableGraph _source;
+    private readonly GraphPlan _graph;
+    private readonly IReadOnlyList<GraphReadout> _readouts;
+    private readonly CompiledGraph _compiled;
+    private readonly IReadOnlyList<(long Start, long Width, LayerStep Layers)> _heads;
+
+    private GraphModel(
+        ModelPlan plan,
+        NetworkParameters parameters,
+        TrainableGraph source,
+        torch.Device device,
+        bool mixedPrecision
+    )
+        : base(plan, parameters)
+    {
+        (_source, _graph, _readouts) = (source, plan.Graph!, plan.Graph!.Readouts());
+        var assembly = GraphAssembly.ForTraining(source, _graph);
+        _compiled = CompiledGraph.Compile(
+            assembly.Model,
+            [.. _graph.Inputs.Select(input => input.Tensor.Name)],
+            assembly.Readouts,
+            _graph
+                .AllWeights()
+                .ToDictionary(weight => weight.Name, weight => parameters[weight.Name]),
+            device,
+            mixedPrecision && MixedPrecision.IsSupported(device)
+        );
+
+        var compiler = new LayerCompiler(parameters);
+        _heads =
+        [
+            .. plan.Heads.Zip(
+                _graph.Heads,
+                (head, read) =>
+                    (
+                        _readouts
+                            .TakeWhile(readout => readout != read.Readout)
+                            .Sum(readout => (long)readout.Width) + read.Start,
+                        (long)read.Width,
+                        compiler.Compile(ParameterNames.Head(head.Name), head.Layers)
+                    )
+            ),
+        ];
+    }
+
+    /// <inheritdoc/>
+    public override bool HasDropout => _compiled.HasDropout;
+
+    /// <summary>Loads a graph. Adapters and new heads are drawn from the seed.</summary>
+    /// <exception cref="InvalidInputException">The graph is malformed.</exception>
+    public static GraphModel Create(
+        ModelPlan plan,
+        TrainableGraph source,
+        long seed,
+        torch.Device device,
+        bool mixedPrecision = false
+    )
+    {
+        var graph = plan.Graph!;
+        Dictionary<string, Func<torch.Tensor>> initial = [];
+        foreach (var weight in graph.Weights)
+            initial[weight.Name] = () => Load(source, weight);
+        foreach (var adapter in graph.Adapters)
+        {
+            var bound = 1 / Math.Sqrt(adapter.Down().Shape[0]);
+            initial[adapter.Down().Name] = () =>
+                torch.empty([.. adapter.Down().Shape]).uniform_(-bound, bound);
+            initial[adapter.Up().Name] = () => torch.zeros([.. adapter.Up().Shape]);
+        }
+
+        try
+        {
+            return new GraphModel(
+                plan,
+                NetworkParameters.Initialize(plan, seed, device, initial),
+                source,
+                device,
+                mixedPrecision
+            );
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidInputException(
+                $"The model cannot be trained, because {error.Message}",
+                error
+            );
+        }
+    }
+
+    /// <inheritdoc/>
+    public override torch.Tensor Combine(Batch batch, bool training)
+    {
+        var inputs = GraphFeed.Of(Plan, batch);
+        var rows = inputs[0].shape[0];
+        if (!_graph.IsRowByRow || rows == 1)
+            return Run(inputs, training);
+
+        return torch.cat(
+            [
+                .. Enumerable
+                    .Range(0, (int)rows)
+                    .Select(row =>
+                        Run([.. inputs.Select(input => input.narrow(0, row, 1))], training)
+                    ),
+            ],
+            0
+        );
+    }
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training) =>
+        [
+            .. _heads.Select(head =>
+                head.Layers(combined.narrow(1, head.Start, head.Width).contiguous(), training)
+            ),
+        ];
+
+    /// <summary>Estimates the memory that the activations of a training pass take per row.</summary>
+    public long MeasureActivationBytes(Batch batch)
+    {
+        using var scope = torch.NewDisposeScope();
+        var inputs = GraphFeed.Of(Plan, batch);
+        var rows = Math.Min(inputs[0].shape[0], _graph.IsRowByRow ? 1 : 2);
+        return _compiled.MeasureActivationBytes([
+                .. inputs.Select(input => input.narrow(0, 0, rows)),
+            ]) / rows;
+    }
+
+    /// <inheritdoc/>
+    public override TrainedModelParameters Export() => base.Export() with { Graph = _source };
+
+    public override void Dispose()
+    {
+        _compiled.Dispose();
+        base.Dispose();
+    }
+
+    private static torch.Tensor Load(TrainableGraph source, GraphWeight weight)
+    {
+        var initializer = source.Index.InitializerOf(weight.Name)!;
+
+        // The shape is checked against the file before that much memory is allocated.
+        _ = source.Model.LengthOf(initializer);
+        var tensor = torch.empty([.. weight.Shape]);
+        source.Model.ReadBytes(initializer, tensor.bytes);
+        return tensor;
+    }
+
+    private torch.Tensor Run(IReadOnlyList<torch.Tensor> inputs, bool training)
+    {
+        var (rows, outputs) = (inputs[0].shape[0], _compiled.Run(inputs, training));
+        foreach (var (readout, output) in _readouts.Zip(outputs))
+        {
+            if (output.shape[0] != rows || output.shape[1] != readout.Width)
+                throw new InvalidInputException(
+                    $"Expected {readout.Width:N0} values for each of {rows:N0} rows from the graph's tensor '{readout.Tensor}', got [{string.Join(", ", output.shape)}]. The first dimension must be the batch; name such a tensor in start_from.cut."
+                );
+        }
+        return outputs.Count == 1 ? outputs[0] : torch.cat([.. outputs], 1);
+    }
+}
