@@ -21,11 +21,19 @@ internal sealed class GroupedGrainStorage(
     private const string Update =
         "UPDATE OrleansStorage SET PayloadBinary = @payload, ModifiedOn = CURRENT_TIMESTAMP, Version = @version WHERE GrainIdHash = @key_hash AND GrainTypeHash = @name_hash AND ServiceId = @service AND GrainTypeString = @name AND GrainIdN0 = 0 AND GrainIdN1 = 0 AND COALESCE(GrainIdExtensionString, '') = @key AND Version = @version - 1";
 
-    public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        provider.ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
+    private readonly NumericGrainKeys _numericKeys = new(provider, database);
 
-    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        provider.ClearStateAsync(stateName, grainId, grainState, CancellationToken.None);
+    public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    {
+        var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
+        await provider.ReadStateAsync(stateName, stored, grainState, CancellationToken.None);
+    }
+
+    public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    {
+        var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
+        await provider.ClearStateAsync(stateName, stored, grainState, CancellationToken.None);
+    }
 
     public async Task WriteStateAsync<T>(
         string stateName,
@@ -33,8 +41,9 @@ internal sealed class GroupedGrainStorage(
         IGrainState<T> grainState
     )
     {
-        if (!IsPlain(stateName, grainId) || !await TryWriteAsync(stateName, grainId, grainState))
-            await provider.WriteStateAsync(stateName, grainId, grainState, CancellationToken.None);
+        var stored = await _numericKeys.ClaimAsync(stateName, grainId);
+        if (!IsPlain(stateName, stored) || !await TryWriteAsync(stateName, stored, grainState))
+            await provider.WriteStateAsync(stateName, stored, grainState, CancellationToken.None);
     }
 
     // Orleans stores a key that looks like a number or a GUID in other columns, and shortens a name that looks like a generic type.

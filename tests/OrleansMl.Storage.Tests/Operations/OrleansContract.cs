@@ -91,6 +91,39 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
     }
 
     [Fact]
+    public async Task Spellings_of_one_number_have_their_own_state_and_released_state_stays_with_its_name()
+    {
+        await using var silo = await StartAsync("a");
+        var released = silo.Host.Services.GetRequiredKeyedService<IGrainStorage>("ado-net");
+        var storage = silo.Host.Services.GetRequiredKeyedService<IGrainStorage>("oml");
+        await WriteAsync(released, "model-serving", "012");
+        await RunAsync("INSERT INTO oml_catalogue (kind, key, status, created_ticks, summary) VALUES ('model', '012', '', 0, '{}')");
+        string[] names = ["12", "007", "7", "beef", "0beef", "00", "0"];
+
+        foreach (var name in names)
+        {
+            Assert.Null(await ReadAsync(storage, "model", name));
+            await WriteAsync(storage, "model", name);
+        }
+
+        foreach (var name in names)
+            Assert.Equal(name, await ReadAsync(storage, "model", name));
+        Assert.Null(await ReadAsync(storage, "model-serving", "12"));
+        Assert.Equal("012", await ReadAsync(storage, "model-serving", "012"));
+        Assert.Equal("007", await ReadAsync(released, "model", "007"));
+
+        static Task WriteAsync(IGrainStorage storage, string state, string key) =>
+            storage.WriteStateAsync(state, GrainId.Create("probe", key), new GrainState<ProbeState>(new ProbeState(key)), Token);
+
+        static async Task<string?> ReadAsync(IGrainStorage storage, string state, string key)
+        {
+            var read = new GrainState<ProbeState>();
+            await storage.ReadStateAsync(state, GrainId.Create("probe", key), read, Token);
+            return read.RecordExists ? read.State?.Value : null;
+        }
+    }
+
+    [Fact]
     public async Task A_reminder_is_registered_changed_found_and_removed()
     {
         await using var silo = await StartAsync("a");
