@@ -53,14 +53,14 @@ internal sealed record RunFilter(
     public static RunFilter Read(HttpRequest request) =>
         new(
             ExperimentEndpoints.ReadQuery(request),
-            QueryReading.Text(request, "name")?.Trim(),
+            ReadName(request),
             ReadChoice(request, "status", Statuses),
             ReadChoice(request, "source", [.. Sources.Select(source => source.Value)]),
             QueryReading.Text(request, "sort")
         );
 
     public static ExperimentReader ReaderOf(HttpContext context) =>
-        new(context) { SortsNumbersByValue = true };
+        new(context) { SortsNumbersByValue = true, NameContains = ReadName(context.Request) };
 
     /// <summary>Returns the query string that carries a page's selection over to another page.</summary>
     public static QueryString Carry(HttpRequest request) =>
@@ -79,8 +79,6 @@ internal sealed record RunFilter(
         SearchGrammar.Runs.ParseFilter(Query.Filter);
 
         List<string> clauses = Query.Filter is null ? [] : [Query.Filter];
-        if (!string.IsNullOrEmpty(Name))
-            clauses.Add($"run_name ILIKE {Quote($"%{Name}%")}");
         if (Status is not null)
             clauses.Add($"status = {Quote(Status.ToUpperInvariant())}");
         if (Source is not null)
@@ -99,6 +97,8 @@ internal sealed record RunFilter(
             },
         };
     }
+
+    private static string? ReadName(HttpRequest request) => QueryReading.Text(request, "name")?.Trim();
 
     private static string FieldOf(string column) =>
         column switch

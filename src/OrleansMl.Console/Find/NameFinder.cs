@@ -140,19 +140,19 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
         RunQuery search
     )
     {
-        var runs = await SearchAsync(query.Words.Select(word => $"%{word}%"));
+        var runs = await SearchAsync(query.Words.Select(SearchGrammar.RunNameContains));
         if (runs.Count < MaxTrackedRuns)
             return runs;
 
         // The name that was typed may be older than the many that contain it.
         IsTruncated = true;
-        return runs.UnionBy(await SearchAsync([query.Text]), run => run.Id);
+        return runs.UnionBy(await SearchAsync([LoggedRunNames[0] with { Text = query.Text }]), run => run.Id);
 
-        async Task<List<TrackedRunInfo>> SearchAsync(IEnumerable<string> patterns)
+        async Task<List<TrackedRunInfo>> SearchAsync(IEnumerable<SearchClause> names)
         {
             SearchClause[] filter =
             [
-                .. patterns.Select(pattern => LoggedRunNames[0] with { Text = pattern }),
+                .. names,
                 LoggedRunNames[1],
             ];
             var page = await store.SearchRunsAsync(

@@ -17,6 +17,9 @@ internal sealed class ExperimentReader(HttpContext context)
 
     private readonly TrackingScope _scope = new(context);
 
+    /// <summary>Text that the names of the selected runs must contain, in any letter case; null or empty selects all names.</summary>
+    public string? NameContains { get; init; }
+
     /// <inheritdoc cref="RunQuery.SortsNumbersByValue"/>
     public bool SortsNumbersByValue { get; init; }
 
@@ -60,6 +63,9 @@ internal sealed class ExperimentReader(HttpContext context)
     public async Task<RunSelection> SelectAsync(ExperimentRunQuery query)
     {
         var filter = SearchGrammar.Runs.ParseFilter(query.Filter);
+        if (NameContains is { Length: > 0 } name)
+            filter = [.. filter, SearchGrammar.RunNameContains(name)];
+
         var order = SearchGrammar.Runs.ParseOrderBy(query.OrderBy);
         RequireValidSelection(query);
 
@@ -81,7 +87,7 @@ internal sealed class ExperimentReader(HttpContext context)
         return new RunSelection(RunTables.Of(page, experiments, search), page.Items, search);
     }
 
-    private static void RequireValidSelection(ExperimentRunQuery query)
+    private void RequireValidSelection(ExperimentRunQuery query)
     {
         if (query.Runs.Count > MaxNamedRuns)
             throw new InvalidInputException(
@@ -89,7 +95,7 @@ internal sealed class ExperimentReader(HttpContext context)
             );
         if (
             query.Runs.Count > 0
-            && query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null }
+            && (query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null } || NameContains is { Length: > 0 })
         )
             throw new InvalidInputException(
                 "The parameter 'run' cannot be combined with filter, orderBy, offset or limit. Remove either 'run' or those other parameters."

@@ -31,12 +31,14 @@ internal sealed class PostgreSqlTrackingDialect : TrackingDialect
             {
                 '%' => ".*",
                 '_' => ".",
-                _ when char.IsAscii(c) && !char.IsAsciiLetterOrDigit(c) => $@"\{c}",
-                _ => BothCases(c) ?? $"{c}",
+                _ => Literal(c),
             }
         );
         return ("~", $"^{string.Concat(parts)}$");
     }
+
+    public override (string Operator, string Pattern) Contains(string text) =>
+        ("~", string.Concat(text.Select(Literal)));
 
     public override async Task<DbTransaction> BeginReadAsync(
         DbConnection connection,
@@ -74,4 +76,7 @@ internal sealed class PostgreSqlTrackingDialect : TrackingDialect
 
         object? Column<T>(int i) => rows.Select(row => (T?)row[i]).ToArray();
     }
+
+    private static string Literal(char c) =>
+        char.IsAscii(c) && !char.IsAsciiLetterOrDigit(c) ? $@"\{c}" : BothCases(c) ?? $"{c}";
 }

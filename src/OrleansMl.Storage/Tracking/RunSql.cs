@@ -146,7 +146,7 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
 
     private string Like(string column, SearchClause clause)
     {
-        var (comparator, pattern) = dialect.Like(
+        var (comparator, pattern) = clause.Operator == SearchOperator.Contains ? dialect.Contains(clause.Text) : dialect.Like(
             clause.Text,
             clause.Operator == SearchOperator.LikeIgnoringCase
         );

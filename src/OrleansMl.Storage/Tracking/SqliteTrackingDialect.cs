@@ -26,12 +26,14 @@ internal sealed class SqliteTrackingDialect : TrackingDialect
                     {
                         '%' => "*",
                         '_' => "?",
-                        '*' or '?' or '[' => $"[{c}]",
-                        _ => (ignoreCase ? BothCases(c) : null) ?? $"{c}",
+                        _ => Literal(c, ignoreCase),
                     }
                 )
             )
         );
+
+    public override (string Operator, string Pattern) Contains(string text) =>
+        ("GLOB", $"*{string.Concat(text.Select(c => Literal(c, ignoreCase: true)))}*");
 
     public override async Task<DbTransaction> BeginReadAsync(
         DbConnection connection,
@@ -84,4 +86,7 @@ internal sealed class SqliteTrackingDialect : TrackingDialect
             long number => raw.sqlite3_bind_int64(statement, position, number),
             _ => raw.sqlite3_bind_text(statement, position, (string)value),
         };
+
+    private static string Literal(char c, bool ignoreCase) =>
+        c is '*' or '?' or '[' ? $"[{c}]" : (ignoreCase ? BothCases(c) : null) ?? $"{c}";
 }

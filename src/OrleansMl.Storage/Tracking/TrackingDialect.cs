@@ -23,6 +23,9 @@ internal abstract class TrackingDialect
     /// <summary>Returns the operator and the pattern that do what MLflow's <c>LIKE</c> or <c>ILIKE</c> does, for all of Unicode.</summary>
     public abstract (string Operator, string Pattern) Like(string pattern, bool ignoreCase);
 
+    /// <summary>Returns the operator and the pattern that find a literal substring, ignoring case.</summary>
+    public abstract (string Operator, string Pattern) Contains(string text);
+
     /// <summary>Begins a transaction that reads one snapshot, blocks no writer, and follows the indexes in the order that a query names them.</summary>
     public abstract Task<DbTransaction> BeginReadAsync(
         DbConnection connection,

@@ -43,6 +43,24 @@ public abstract partial class TrackingStoreContract
     ];
 
     [Fact]
+    public async Task A_name_filter_has_no_wildcards()
+    {
+        string[] names = ["50% Off", "500 off", "a_b", "axb", @"[*?]\.Ö"];
+        foreach (var (i, name) in names.Index())
+        {
+            var run = RandomRun(new Random(i), $"r{i}", 0);
+            await Store.CreateRunAsync(run.Info with { Name = name }, run.Batch, Token);
+        }
+
+        foreach (var (text, expected) in new[] { ("0% off", 0), ("_", 2), (@"[*?]\.ö", 4), ("*", 4) })
+        {
+            var query = new RunQuery([0]) { Filter = [SearchGrammar.RunNameContains(text)] };
+            var found = await Store.SearchRunsAsync(query, Token);
+            Assert.Equal($"r{expected}", Assert.Single(found.Items).Info.Id);
+        }
+    }
+
+    [Fact]
     public async Task Every_search_plan_returns_what_filtering_and_sorting_in_memory_does()
     {
         var other = (await Store.CreateExperimentAsync("default", "other", null, [], Token))!.Id;

@@ -7,7 +7,7 @@ namespace OrleansMl.Core.Tracking.Search;
 internal sealed class FilterParser(SearchGrammar grammar, string filter)
 {
     private const int MaxClauses = 50;
-    private const int MaxPatternLength = 1000;
+    public const int MaxPatternLength = 1000;
 
     // Where one spelling begins with another, the longer comes first.
     private static readonly (string Text, SearchOperator Operator)[] Comparators =

@@ -49,6 +49,7 @@ public sealed record SearchClause(SearchField Field, SearchOperator Operator)
                 value.ToUpperInvariant(),
                 Text.ToUpperInvariant()
             ),
+            SearchOperator.Contains => value.Contains(Text, StringComparison.OrdinalIgnoreCase),
             SearchOperator.In => List.Contains(value),
             SearchOperator.NotIn => !List.Contains(value),
             _ => false,

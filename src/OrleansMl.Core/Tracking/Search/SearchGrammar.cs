@@ -92,6 +92,13 @@ public sealed class SearchGrammar
 
     private Dictionary<string, string> Aliases { get; init; } = [];
 
+    /// <summary>Returns the clause that a run's name contains a text literally, in any letter case.</summary>
+    public static SearchClause RunNameContains(string text)
+    {
+        TrackingRules.CheckLength(text, FilterParser.MaxPatternLength, "name filter");
+        return new(new SearchField(FieldKind.Attribute, "run_name"), SearchOperator.Contains) { Text = text };
+    }
+
     /// <summary>Parses a filter such as <c>metrics.auc > 0.9 AND params.depth = '6'</c>. An empty filter has no clauses.</summary>
     public IReadOnlyList<SearchClause> ParseFilter(string? filter)
     {

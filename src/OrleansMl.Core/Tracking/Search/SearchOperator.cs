@@ -38,4 +38,7 @@ public enum SearchOperator
 
     /// <summary><c>IS NOT NULL</c></summary>
     IsNotNull,
+
+    /// <summary>Finds a literal substring, ignoring case. Only the console's name filters use it: MLflow's syntax cannot escape a wildcard.</summary>
+    Contains,
 }
