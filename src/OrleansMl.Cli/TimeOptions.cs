@@ -21,12 +21,10 @@ internal static class TimeOptions
     ) => session.Get(option) is { } text ? Parse(option.Name, text, zone, session.Note) : null;
 
     /// <summary>Returns the given topic position. An ambiguous date causes a warning, or an error if it is written with dots.</summary>
-    public static string CheckPosition(this CliSession session, string name, string position)
-    {
-        if (!TopicPosition.TryParse(position, out _) && TimeInput.IsAmbiguous(position))
-            _ = Parse(name, position, DateTimeStyles.AssumeUniversal, session.Note);
-        return position;
-    }
+    public static string CheckPosition(this CliSession session, string name, string position) =>
+        !TopicPosition.TryParse(position, out _) && TimeInput.IsAmbiguous(position)
+            ? $"{Parse(name, position, DateTimeStyles.AssumeUniversal, session.Note):O}"
+            : position;
 
     /// <summary>Parses the value of the option with this name.</summary>
     public static DateTimeOffset Parse(
@@ -36,15 +34,19 @@ internal static class TimeOptions
         Action<string> warn
     )
     {
-        if (!TimeInput.TryParse(text, zone, out var time))
+        if (TimeInput.TryParse(text, zone, out var time))
+            return time;
+
+        // Scripts for earlier releases may rely on the US order. Unlike an HTTP response, a command can warn about it.
+        if (!TimeInput.IsAmbiguous(text) || text.Split('.').Length > 2)
             throw new InvalidInputException(
                 $"{name}: expected an ISO 8601 date or time, such as 2026-03-31 or 2026-03-31T14:05:00+02:00, got '{text}'.{TimeInput.Hint(text)}"
             );
 
-        if (TimeInput.IsAmbiguous(text))
-            warn(
-                $"warning: {name} '{text}' was read with the month first, as {time:yyyy-MM-dd}. To avoid the ambiguity, write dates as YYYY-MM-DD."
-            );
+        time = DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, zone);
+        warn(
+            $"warning: {name} '{text}' was read with the month first, as {time:yyyy-MM-dd}. To avoid the ambiguity, write dates as YYYY-MM-DD."
+        );
         return time;
     }
 }

@@ -6,10 +6,7 @@ namespace OrleansMl.Core.Operations;
 /// <summary>Parses dates and timestamps in options, query parameters and stream positions.</summary>
 public static partial class TimeInput
 {
-    /// <summary>
-    /// Parses a time, but rejects an ambiguous date with dots, such as 01.10.2026. Other ambiguous dates are read with the month
-    /// first, because callers of earlier releases may rely on the US order.
-    /// </summary>
+    /// <summary>Parses a time, but rejects a date whose day and month could be swapped, such as 01.10.2026 or 10/01/2026.</summary>
     /// <param name="text">The date or timestamp.</param>
     /// <param name="zone">The time zone of a value without a UTC offset.</param>
     /// <param name="time">The time, if the method returns true.</param>
@@ -17,7 +14,7 @@ public static partial class TimeInput
     {
         ArgumentNullException.ThrowIfNull(text);
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, zone, out time)
-            && !(text.Split('.').Length > 2 && IsAmbiguous(text));
+            && !IsAmbiguous(text);
     }
 
     /// <summary>Whether swapping the day and the month of a date gives another valid date.</summary>
