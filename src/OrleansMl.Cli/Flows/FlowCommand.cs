@@ -76,12 +76,21 @@ internal static class FlowCommand
         command.Examples($"oml flow set {Example} examples/flow.yaml");
         return command.Shows(
             async session =>
-                await session.Client.Flows.SetAsync(
+            {
+                var text = await CodePinning.ReadAsync(session, session.Client, session.Get(file));
+                var flow = await session.Client.Flows.SetAsync(
                     session.Get(name),
-                    await CodePinning.ReadAsync(session, session.Client, session.Get(file)),
+                    text,
                     session.Get(expected),
                     session.Stopping
-                ),
+                );
+                if (FlowDocument.TryParse(text, out var plan, out _))
+                {
+                    foreach (var warning in FlowPlaceholders.FindUnresolvable(plan))
+                        session.Note($"warning: {warning}");
+                }
+                return flow;
+            },
             FlowText.Next
         );
     }

@@ -140,6 +140,7 @@ internal static class FlowEndpoints
             [
                 .. await FindMissingSourcesAsync(plan, context),
                 .. steps.FindUnknownResults(plan),
+                .. FlowPlaceholders.FindUnresolvable(plan),
             ],
         };
     }
