@@ -31,6 +31,10 @@ internal static class ModelFileCommands
             "--labels A,B,…|FILE",
             "Class labels in index order, comma-separated or in a file. The file contains either one label per line or a JSON list. Default: the classes in the ONNX graph."
         );
+        var positive = command.Option<string?>(
+            "--positive-class LABEL",
+            "The class that precision, recall, F1, PR AUC and fairness gaps refer to, if the model has two classes. Default: the class named true, yes, y, 1 or positive; otherwise the rarer class in the evaluated data."
+        );
         var missing = command.Option<string?>(
             "--missing INPUT,…",
             "The inputs that accept missing values (NaN, or null in JSON), comma-separated. Pass 'all' to select every input whose type supports missing values. For tree models, the import detects which inputs accept missing values."
@@ -73,6 +77,7 @@ internal static class ModelFileCommands
                     Columns = hasColumnFile ? [] : Split(columnNames),
                     ColumnsPath = hasColumnFile ? columnNames : null,
                     Target = session.Get(target),
+                    PositiveClass = session.Get(positive),
                     Dataset = session.Get(dataset),
                     Missing = Split(session.Get(missing)),
                     SamplePath = session.Get(sample),

@@ -57,6 +57,8 @@ internal static class ServingCommand
                 session.Stopping
             );
             session.Result(set, $"{name}: revision {set.Revision}");
+            foreach (var warning in set.Warnings ?? [])
+                session.Note($"warning: {warning}");
             foreach (var section in LiveSections(previous).Except(LiveSections(policy)))
                 session.Note(
                     $"warning: '{section}' is now turned off, because the file omits it and replaces the whole serving policy."

@@ -163,17 +163,27 @@ internal static class TrafficCommand
             "Confidence level, 0.5 to 0.9999.",
             otherwise: 0.95
         );
+        var experiment = command.Option<long?>(
+            "--experiment N",
+            "The number of the current experiment or of one of the last 10 that ended. Default: the current experiment, or the last one that ended if traffic is no longer divided between versions."
+        );
         command.Examples("oml model traffic compare fashion --baseline 6 --candidate 7");
         return command.Runs(async session =>
         {
             var name = session.Get(model);
-            var comparison = await session.Client.Models.CompareTrafficAsync(
-                name,
-                await ResolveAsync(session, name, session.Get(baseline)),
-                await ResolveAsync(session, name, session.Get(candidate)),
-                session.Get(confidence),
-                session.Stopping
-            );
+            var first = await ResolveAsync(session, name, session.Get(baseline));
+            var second = await ResolveAsync(session, name, session.Get(candidate));
+            var (models, level) = (session.Client.Models, session.Get(confidence));
+            var comparison = session.Get(experiment) is { } number
+                ? await models.CompareTrafficExperimentAsync(
+                    name,
+                    number,
+                    first,
+                    second,
+                    level,
+                    session.Stopping
+                )
+                : await models.CompareTrafficAsync(name, first, second, level, session.Stopping);
             session.Result(comparison, () => TrafficText.Show(session, comparison));
         });
     }

@@ -59,6 +59,10 @@ internal static class TrafficText
         session.Line(
             $"{comparison.Model}: {comparison.Candidate} compared with {comparison.Baseline} at confidence {TextFormat.Number(comparison.Confidence)}"
         );
+        if (comparison.EndedAt is { } ended)
+            session.Line(
+                $"experiment {comparison.Experiment} ended at {ended.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC"
+            );
         session.Table(
             [.. comparison.Metrics.Select(ToDisplayUnit)],
             ("metric", m => m.Metric),

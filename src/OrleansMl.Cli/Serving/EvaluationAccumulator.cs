@@ -37,13 +37,19 @@ internal sealed class EvaluationAccumulator(
     /// <summary>Whether each label was right: gives accuracy its interval where there are no probabilities.</summary>
     private readonly BinaryMetrics _hits = new();
     private readonly NumberMetrics _number = new(OutputBaseline.Of(trained), trained?.Quantile);
-    private readonly CategoryMetrics? _category =
+
+    /// <summary>One accumulator for each class that may be positive: which of two is rarer is known only after the last row.</summary>
+    private readonly CategoryMetrics[] _categories =
         output.Type is FeatureType.Category && output.Labels.Count > 1 && output.Scores is not null
-            ? new CategoryMetrics(output.Labels.Count)
-            {
-                Positive = trained?.PositiveClass == output.Labels[0] ? 0 : 1,
-            }
-            : null;
+            ?
+            [
+                .. PositiveCandidates(output)
+                    .Select(positive => new CategoryMetrics(output.Labels.Count)
+                    {
+                        Positive = positive,
+                    }),
+            ]
+            : [];
     private readonly Dictionary<string, int> _classes = output
         .Labels.Select((label, i) => (label, i))
         .DistinctBy(pair => pair.label)
@@ -91,8 +97,15 @@ internal sealed class EvaluationAccumulator(
             FeatureType.Number => _number,
             FeatureType.Binary => _binary,
             // Rows of a class that the model doesn't know are errors, which the metrics of known classes would leave out.
-            _ => _category?.Confusion.Total == Examples ? _category : null,
+            _ => Category?.Confusion.Total == Examples ? Category : null,
         };
+
+    private CategoryMetrics? Category =>
+        _categories.Length == 2
+            ? _categories[
+                PositiveClasses.Choose(output.Labels, [.. output.Labels.Select(CountRows)])
+            ]
+            : _categories.FirstOrDefault();
 
     public void Add(ScoredExample example)
     {
@@ -141,7 +154,7 @@ internal sealed class EvaluationAccumulator(
         if (_unmatched.Describe("the model", Output.Name) is { } unmatched)
             yield return unmatched;
         if (PositiveClass is { } positive)
-            yield return $"Precision, recall, F1 and PR AUC refer to the positive class '{positive}'.";
+            yield return $"Precision, recall, F1 and PR AUC refer to the positive class '{positive}'.{(_categories.Length == 2 ? " The model records none, so the rarer class of the evaluated rows is used. To choose it, import the model with --positive-class." : "")}";
         if (
             Confusion is { } confusion
             && ClassImbalance.Describe(
@@ -158,6 +171,18 @@ internal sealed class EvaluationAccumulator(
         if (!HasTrainedBaseline)
             yield return "This model version does not store the class frequencies or the mean of its training data. The baseline is therefore computed from the evaluated rows: it always predicts their most frequent class or their mean.";
     }
+
+    private static int[] PositiveCandidates(ScoredOutput output)
+    {
+        if (output.Labels is not [var first, _])
+            return [1];
+        if (output.PositiveClass is { } recorded)
+            return [recorded == first ? 0 : 1];
+        return PositiveClasses.FindByName(output.Labels) is { } named ? [named] : [0, 1];
+    }
+
+    private long CountRows(string label) =>
+        Confusion!.Labels.Zip(Confusion.Matrix).First(row => row.First == label).Second.Sum();
 
     private static Dictionary<string, double> AccuracyOnly(double accuracy) =>
         new() { [MetricNames.Accuracy] = accuracy };
@@ -191,12 +216,14 @@ internal sealed class EvaluationAccumulator(
                 Confusion!.Add(label, predicted);
                 _hits.Add(1, label == predicted, target: true);
                 if (
-                    _category is not null
-                    && _classes.TryGetValue(label, out var right)
+                    _classes.TryGetValue(label, out var right)
                     && _classes.TryGetValue(predicted, out var given)
                     && example.Scores.Length == output.Labels.Count
                 )
-                    _category.Add(example.Scores, [given], [right]);
+                {
+                    foreach (var category in _categories)
+                        category.Add(example.Scores, [given], [right]);
+                }
                 return true;
         }
     }

@@ -2,6 +2,7 @@ using OrleansMl.Cli.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Metrics;
@@ -66,6 +67,11 @@ internal sealed class EvaluationReport
         var trained = TrainedOutputs.Find(version, output.Output.Name);
         if (output.Labels.Count == 0 && trained is not null)
             output = output with { Labels = trained.Classes };
+        output = output with
+        {
+            PositiveClass = PositiveClasses.FindRecorded(version, output.Output.Name),
+        };
+
         // The version is pinned: an alias that moves meanwhile must not mix two models' answers.
         var client = session.Client.Model(version.Id.Name, $"{version.Id.Version}");
         var began = session.Environment.TimeProvider.GetTimestamp();

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Cli.Serving;
@@ -22,6 +23,9 @@ internal sealed record ScoredOutput(
 {
     /// <summary>The column of the data that it was trained on.</summary>
     public string Column => Output.Column ?? Output.Name;
+
+    /// <summary>The positive class that the version records; null if it records none.</summary>
+    public string? PositiveClass { get; init; }
 
     /// <summary>Whether the label comes from the prediction, because an imported classifier's classes may have been renamed.</summary>
     private bool UsesServedLabel { get; init; }
@@ -50,40 +54,39 @@ internal sealed record ScoredOutput(
             // Quantiles share a column, and only their names tell them apart.
             ?? signature.Outputs.FirstOrDefault(o => o.Name == target && o.Column is not null)
             ?? signature.Outputs[0];
-        var binary = Find($"{output.Name}_probability");
-        var category = Find($"{output.Name}_probabilities");
-        // A signature lists the classes of its first category output only.
-        var firstCategory = signature.Outputs.FirstOrDefault(o =>
-            Find($"{o.Name}_probabilities") is not null
-        );
-        IReadOnlyList<string> labels =
-            firstCategory is null || firstCategory.Name == output.Name ? signature.ClassLabels : [];
+        var outputs = ModelOutputs.Describe(signature);
+        var found = outputs.FirstOrDefault(o => o.Name == output.Name);
+        var isOnly = outputs.Count(o => o.Kind is not OutputKind.Auxiliary) == 1;
+        if (found is { IsLabeled: true, Probabilities: { } scores })
+        {
+            var isBinary = found.Kind is OutputKind.Binary;
+            return new ScoredOutput(
+                output,
+                isBinary ? FeatureType.Binary : FeatureType.Category,
+                scores.Name,
+                !isBinary && scores.Shape is [_, var classes] && classes == found.Classes.Count
+                    ? found.Classes
+                    : [],
+                isOnly
+            );
+        }
+
+        var labels =
+            found?.Kind is OutputKind.Binary ? signature.ClassLabels : found?.Classes ?? [];
         var isNumber =
-            binary is null
-            && category is null
-            && labels.Count == 0
-            && output.Datatype.StartsWith("FP", StringComparison.Ordinal);
+            labels.Count == 0 && output.Datatype.StartsWith("FP", StringComparison.Ordinal);
         if (isNumber && output is { Dimensions: not null, Shape: [_, > 1 and var width] })
             throw new InvalidInputException(
                 $"the model's output '{output.Name}' has {width} values per row and cannot be compared with a single ground-truth column. If the output holds class scores, import the model with --labels."
             );
 
-        var answers = signature.Outputs.Count(o =>
-            !signature.Outputs.Any(other =>
-                o.Name == $"{other.Name}_probability" || o.Name == $"{other.Name}_probabilities"
-            )
-        );
         return new ScoredOutput(
             output,
-            isNumber ? FeatureType.Number
-                : binary is not null ? FeatureType.Binary
-                : FeatureType.Category,
-            (binary ?? category)?.Name,
-            category is null || category.Shape[^1] == labels.Count ? labels : [],
-            answers == 1
+            isNumber ? FeatureType.Number : FeatureType.Category,
+            Scores: null,
+            labels,
+            isOnly
         );
-
-        TensorSignature? Find(string name) => signature.Outputs.FirstOrDefault(o => o.Name == name);
     }
 
     /// <summary>An example's answer beside what is true.</summary>

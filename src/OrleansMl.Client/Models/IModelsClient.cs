@@ -138,6 +138,16 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelsClient.CompareTrafficExperimentAsync"/>
+    Task<VersionComparison> CompareTrafficExperimentAsync(
+        string model,
+        long experiment,
+        int? baseline = null,
+        int? candidate = null,
+        double confidence = 0.95,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="ModelsClient.MoveCanaryAsync"/>
     Task<TrafficSnapshot> MoveCanaryAsync(
         string model,

@@ -28,6 +28,12 @@ public sealed record ModelImportOptions
     public string? Target { get; init; }
 
     /// <summary>
+    /// The class that precision, recall, F1, PR AUC and fairness gaps refer to, if the model has two classes. By default, this is the class
+    /// named true, yes, y, 1 or positive, or else the rarer class in the evaluated data.
+    /// </summary>
+    public string? PositiveClass { get; init; }
+
+    /// <summary>
     /// The dataset on which the model was trained, as <c>name</c> or <c>name@version</c>. If you name a dataset, it becomes the reference data for drift detection and explanations.
     /// </summary>
     public string? Dataset { get; init; }

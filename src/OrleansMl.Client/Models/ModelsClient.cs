@@ -198,6 +198,7 @@ public sealed class ModelsClient : IModelsClient
         target
             .With("task", options.Task)
             .With("target", options.Target)
+            .With("positiveClass", options.PositiveClass)
             .With("dataset", options.Dataset)
             .With("source", options.Source ?? System.IO.Path.GetFileName(path))
             .With("commandId", options.CommandId ?? CommandId.New(_transport.Options.TimeProvider));
@@ -313,11 +314,21 @@ public sealed class ModelsClient : IModelsClient
         double confidence = 0.95,
         CancellationToken cancellationToken = default
     ) =>
-        Path(model)
-            .Add("traffic", "comparison")
-            .With("baseline", baseline)
-            .With("candidate", candidate)
-            .With("confidence", confidence.ToString(CultureInfo.InvariantCulture))
+        ComparisonPath(model, baseline, candidate, confidence)
+            .GetAsync<VersionComparison>(cancellationToken);
+
+    /// <summary>Like <see cref="CompareTrafficAsync"/>, but for the current experiment or one of the last 10 that ended, selected by its number.</summary>
+    /// <exception cref="OrleansMlException">The experiment's results are not stored, the versions to compare have no traffic, or the cluster did not respond.</exception>
+    public Task<VersionComparison> CompareTrafficExperimentAsync(
+        string model,
+        long experiment,
+        int? baseline = null,
+        int? candidate = null,
+        double confidence = 0.95,
+        CancellationToken cancellationToken = default
+    ) =>
+        ComparisonPath(model, baseline, candidate, confidence)
+            .With("experiment", experiment)
             .GetAsync<VersionComparison>(cancellationToken);
 
     /// <summary>Advances, promotes or rolls back a model's canary rollout.</summary>
@@ -388,4 +399,16 @@ public sealed class ModelsClient : IModelsClient
 
     private GatewayPath Version(string model, string reference) =>
         Path(model).Add("versions", reference);
+
+    private GatewayPath ComparisonPath(
+        string model,
+        int? baseline,
+        int? candidate,
+        double confidence
+    ) =>
+        Path(model)
+            .Add("traffic", "comparison")
+            .With("baseline", baseline)
+            .With("candidate", candidate)
+            .With("confidence", confidence.ToString(CultureInfo.InvariantCulture));
 }

@@ -98,7 +98,8 @@ internal sealed record RunFilter(
         };
     }
 
-    private static string? ReadName(HttpRequest request) => QueryReading.Text(request, "name")?.Trim();
+    private static string? ReadName(HttpRequest request) =>
+        QueryReading.Text(request, "name")?.Trim();
 
     private static string FieldOf(string column) =>
         column switch

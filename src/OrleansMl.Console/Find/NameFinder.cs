@@ -146,15 +146,14 @@ internal sealed class NameFinder(HttpContext context, NameQuery query)
 
         // The name that was typed may be older than the many that contain it.
         IsTruncated = true;
-        return runs.UnionBy(await SearchAsync([LoggedRunNames[0] with { Text = query.Text }]), run => run.Id);
+        return runs.UnionBy(
+            await SearchAsync([LoggedRunNames[0] with { Text = query.Text }]),
+            run => run.Id
+        );
 
         async Task<List<TrackedRunInfo>> SearchAsync(IEnumerable<SearchClause> names)
         {
-            SearchClause[] filter =
-            [
-                .. names,
-                LoggedRunNames[1],
-            ];
+            SearchClause[] filter = [.. names, LoggedRunNames[1]];
             var page = await store.SearchRunsAsync(
                 search with
                 {

@@ -49,6 +49,13 @@ public sealed record ModelSignature
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool RowByRow { get; init; }
 
+    /// <summary>
+    /// The class that precision, recall, F1 and PR AUC refer to, if it was named when a model with two classes was imported.
+    /// </summary>
+    [Id(20)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PositiveClass { get; init; }
+
     /// <summary>Returns the class label that corresponds to a value of the output <see cref="LabelOutput"/>.</summary>
     public string LabelOf(string value)
     {

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Models;
 
 /// <summary>A named input or output of a model.</summary>
@@ -99,4 +101,12 @@ public sealed record TensorSignature
     /// </summary>
     [Id(31)]
     public IReadOnlyList<int>? RequiredColumns { get; init; }
+
+    /// <summary>
+    /// Whether this output only accompanies the model's predictions, as the logits of a fine-tuned graph do. Auxiliary outputs follow the
+    /// predictions, and are never read as a class or a predicted value.
+    /// </summary>
+    [Id(40)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Auxiliary { get; init; }
 }

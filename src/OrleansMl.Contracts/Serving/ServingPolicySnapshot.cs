@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving;
 
 /// <summary>The current serving policy of a model.</summary>
@@ -24,4 +26,12 @@ public sealed record ServingPolicySnapshot
     /// <summary>The caller who last changed the policy.</summary>
     [Id(4)]
     public string ChangedBy { get; init; } = "";
+
+    /// <summary>
+    /// Warnings about settings that were accepted but have no effect, such as an alert on an unknown input. Set only in the response to a
+    /// change, and null if there are none.
+    /// </summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
 }

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -48,8 +49,11 @@ internal sealed record ComparedOutput(
             throw new InvalidInputException(
                 $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. The promotion step's condition can still check the training metrics."
             );
+
+        // A fine-tuned graph's original output may have the name of an unrelated column.
         var named = signature
-            .Outputs.Select(output =>
+            .Outputs.Where(output => !output.Auxiliary)
+            .Select(output =>
                 (
                     Output: output,
                     Truth: schema.FirstOrDefault(column =>
@@ -70,10 +74,24 @@ internal sealed record ComparedOutput(
                         ? loss.Share
                         : null,
                     named.Count > 1 || asked.Count > 1 ? Alone(signature, pair.Output) : signature
-                ).WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
+                )
+                {
+                    PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
+                }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
             ),
         ];
     }
+
+    /// <summary>Returns the positive class that the labels in a dataset imply; null unless the output has two known classes.</summary>
+    public string? InferPositiveClass(DatasetManifest dataset) =>
+        Signature.ClassLabels is [_, _] classes
+            ? classes[
+                PositiveClasses.Choose(
+                    classes,
+                    PositiveClasses.Count(classes, Signature, dataset, Truth.Name)
+                )
+            ]
+            : null;
 
     /// <summary>Whether both predict the same thing.</summary>
     public bool IsLike(ComparedOutput other) =>
@@ -146,7 +164,6 @@ internal sealed record ComparedOutput(
             .ToDictionary(c => c.Item, c => baseline.ShareOf(c.Index));
         return this with
         {
-            PositiveClass = trained.PositiveClass,
             Baseline = new PredictedValue
             {
                 Label = trained.Classes[baseline.MostFrequent],
@@ -159,20 +176,17 @@ internal sealed record ComparedOutput(
 
     private static ModelSignature Alone(ModelSignature signature, TensorSignature output)
     {
-        const string Probabilities = "_probabilities";
-        // A signature has the labels of its first category alone: of the others, probabilities say nothing.
-        var hasLabels =
-            signature
-                .Outputs.FirstOrDefault(other =>
-                    other.Name.EndsWith(Probabilities, StringComparison.Ordinal)
-                )
-                ?.Name
-            == output.Name + Probabilities;
-        var beside = output.Name + (hasLabels ? Probabilities : "_probability");
+        var found = ModelOutputs.Find(signature, output.Name);
+        // The signature lists the classes of one category only, and the probabilities of the others cannot be named.
+        var hasClasses = found is { Kind: OutputKind.Category, Classes.Count: > 0 };
+        var keepsProbabilities =
+            found is { IsLabeled: true }
+            && found.Name == output.Name
+            && (hasClasses || found.Kind is OutputKind.Binary);
         return signature with
         {
-            Outputs = [output, .. signature.Outputs.Where(other => other.Name == beside)],
-            ClassLabels = hasLabels ? signature.ClassLabels : [],
+            Outputs = keepsProbabilities ? [output, found!.Probabilities!] : [output],
+            ClassLabels = hasClasses ? found!.Classes : [],
             Task = output.Datatype.StartsWith("FP", StringComparison.Ordinal)
                 ? "regression"
                 : "classification",

@@ -22,14 +22,47 @@ internal static class ComparedOutputs
             // Other tools call an output 'label' whatever it is: such a model predicts what the one beside it does.
             found[i] =
                 models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
-                    ? [only with { Signature = models[i].Signature }]
+                    ?
+                    [
+                        only with
+                        {
+                            Signature = models[i].Signature,
+                            PositiveClass = models[i].Signature.PositiveClass,
+                        },
+                    ]
                     : throw new InvalidInputException(
                         $"Dataset {dataset.Id} has no ground truth column for model {models[i].Id}. The dataset needs a column with the true values of {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}.{(models[i].Lineage.Config is null ? " To name that column, import the model with --target COLUMN." : "")}"
                     );
         }
         if (found is not [var own, var others])
-            return found;
-        List<ComparedOutput> shared = [.. own.Where(output => others.Any(output.IsLike))];
+            return
+            [
+                [
+                    .. found[0]
+                        .Select(output =>
+                            output with
+                            {
+                                PositiveClass =
+                                    output.PositiveClass ?? output.InferPositiveClass(dataset),
+                            }
+                        ),
+                ],
+            ];
+
+        // Both versions must be scored on the same class.
+        List<ComparedOutput> shared =
+        [
+            .. own.Where(output => others.Any(output.IsLike))
+                .Select(output =>
+                    output with
+                    {
+                        PositiveClass =
+                            output.PositiveClass
+                            ?? others.First(output.IsLike).PositiveClass
+                            ?? output.InferPositiveClass(dataset),
+                    }
+                ),
+        ];
         return shared.Count > 0
             ?
             [

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Core.Comparing;
@@ -7,21 +8,17 @@ internal sealed class PairedLossDifferences
 {
     private readonly List<double> _gains = [];
     private readonly RowKeys _keys = new();
-    private long _count;
-    private double _sum;
-    private double _squares;
+    private SampleSummary _summary;
 
     /// <summary>The mean gain; null without rows.</summary>
-    public double? Mean => _count == 0 ? null : _sum / _count;
+    public double? Mean => _summary.Count == 0 ? null : _summary.Mean;
 
     /// <summary>Adds a row.</summary>
     /// <param name="gain">The other model's loss minus this one's.</param>
     /// <param name="key">The row's group and time; null when the dataset has neither column.</param>
     public void Add(double gain, RowKey? key)
     {
-        _count++;
-        _sum += gain;
-        _squares += gain * gain;
+        _summary = _summary.Add(gain);
         if (key is not { } known)
             return;
 
@@ -35,16 +32,15 @@ internal sealed class PairedLossDifferences
     /// </summary>
     public (double? Noise, double? PValue) Test()
     {
-        if (_count < 2)
+        if (_summary.Count < 2)
             return (null, null);
 
         // The spread of the differences, not of the losses: rows that are hard for both weigh nothing.
-        var mean = _sum / _count;
-        var spread = Math.Max(0, (_squares / _count) - (mean * mean));
-        List<Variance?> variances = [new Variance(spread / (_count - 1), _count - 1)];
+        var (count, mean) = (_summary.Count, _summary.Mean);
+        List<Variance?> variances = [new Variance(_summary.Variance / count, count - 1)];
 
         var dependence = _keys.ToDependence();
-        double[] influence = [.. _gains.Select(gain => (gain - mean) / _count)];
+        double[] influence = [.. _gains.Select(gain => (gain - mean) / count)];
         if (dependence.Groups is not null)
             variances.Add(
                 Variance.OfClusters(

@@ -5,7 +5,15 @@ namespace OrleansMl.Core.Flows;
 /// <summary>Finds the built-in placeholders that a flow uses although its runs cannot supply them.</summary>
 public static class FlowPlaceholders
 {
-    private static readonly string[] Scalars = ["run", "cause", "due", "dataset", "failure", FlowPlan.Date];
+    private static readonly string[] Scalars =
+    [
+        "run",
+        "cause",
+        "due",
+        "dataset",
+        "failure",
+        FlowPlan.Date,
+    ];
 
     /// <summary>Returns one warning for each such placeholder in each step.</summary>
     public static IEnumerable<string> FindUnresolvable(FlowPlan plan)
@@ -33,7 +41,9 @@ public static class FlowPlaceholders
             "dataset" => CheckDataset(flow),
             "event" when flow.Triggers.All(trigger => trigger.Topic is null) =>
                 "has no value, because the flow has no topic trigger.",
-            "event" when flow.Schedule is not null || flow.Triggers.Any(trigger => trigger.Topic is null) =>
+            "event"
+                when flow.Schedule is not null
+                    || flow.Triggers.Any(trigger => trigger.Topic is null) =>
                 "has no value in runs that the flow's schedule or its other triggers start.",
             "item" when step.Document.ForEach is null || isInCondition || isInList =>
                 "has a value only under 'with' in a step that has 'for_each'.",

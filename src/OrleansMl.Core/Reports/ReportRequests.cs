@@ -61,15 +61,20 @@ public static class ReportRequests
         var request = DocumentReader.Read(definition, limits, new DocumentReading(limits))!;
         var earlier = (((MappingNode)request).Find("groups") as SequenceNode)?.Items ?? [];
 
-        // A name that matches no column stays, so that the report's error suggests the nearest one.
+        // A name that matches no column stays, and one that matches several brings them all, so that the report's error explains it.
+        var byName = columns.ToLookup(GroupMetrics.NameOf);
+        var needed = groups.Distinct().ToList();
         List<DocumentNode> names =
         [
-            .. groups
-                .Select(name =>
-                    columns.FirstOrDefault(column => GroupMetrics.NameOf(column) == name) ?? name
+            .. needed
+                .SelectMany(name => byName[name].DefaultIfEmpty(name))
+                .Concat(
+                    earlier
+                        .OfType<ScalarNode>()
+                        .Select(node => node.Text)
+                        .Intersect(columns)
+                        .ExceptBy(needed, GroupMetrics.NameOf)
                 )
-                .Concat(earlier.OfType<ScalarNode>().Select(node => node.Text).Intersect(columns))
-                .Distinct()
                 .Take(ReportDocument.MaxGroups)
                 .Select(column => new ScalarNode(1, 1, column, Quoted: true)),
         ];

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Watching;
 
@@ -10,6 +11,11 @@ internal sealed class FeatureCounter(FeatureProfile profile)
     private long _missing;
     private double _sum;
     private double _squares;
+
+    // Sums of the distances from the first value keep the variance of large values, without a division per value.
+    private double _origin;
+    private double _distances;
+    private double _squaredDistances;
     private double _minimum = double.PositiveInfinity;
     private double _maximum = double.NegativeInfinity;
 
@@ -17,7 +23,11 @@ internal sealed class FeatureCounter(FeatureProfile profile)
 
     public void Add(double value)
     {
-        _count++;
+        if (_count++ == 0)
+            _origin = value;
+        var distance = value - _origin;
+        _distances += distance;
+        _squaredDistances += distance * distance;
         _sum += value;
         _squares += value * value;
         if (value < _minimum)
@@ -42,6 +52,9 @@ internal sealed class FeatureCounter(FeatureProfile profile)
             Missing = _missing,
             Sum = _sum,
             SquaredSum = _squares,
+            SquaredDeviations = SampleSummary
+                .OfSums(_count, _distances, _squaredDistances)
+                .SquaredDeviations,
             Minimum = _count > 0 && !profile.IsCategory ? _minimum : null,
             Maximum = _count > 0 && !profile.IsCategory ? _maximum : null,
         };

@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Watching.Distance;
@@ -141,7 +142,7 @@ public static class ProfileBuilder
         {
             // Probabilities have no column: what they look like is shown over their range.
             if (isOutput && tensor.Datatype.StartsWith("FP", StringComparison.Ordinal))
-                return tensor.Name.Contains("probabilit", StringComparison.Ordinal)
+                return ModelOutputs.SuggestsProbabilities(tensor.Name)
                     ? feature with
                     {
                         Largest = true,
@@ -206,7 +207,8 @@ public static class ProfileBuilder
                 },
                 points,
                 bins,
-                deviation: 0
+                deviation: 0,
+                isolatesTies: true
             );
 
         List<(string, long)> counts =
@@ -314,23 +316,32 @@ public static class ProfileBuilder
                 Spread = statistics.StandardDeviation is > 0 and var deviation ? deviation : null,
             };
         }
-        return Binned(feature, points, bins, statistics.StandardDeviation ?? 0);
+
+        // Booleans and pixels cannot leave their range. Validation, whose columns have no datatype, adds its own outer bins.
+        var isolatesTies =
+            feature.Datatype.Length > 0
+            && column.Kind is not (ColumnKind.Boolean or ColumnKind.Image);
+        return Binned(feature, points, bins, statistics.StandardDeviation ?? 0, isolatesTies);
     }
 
     private static FeatureProfile Binned(
         FeatureProfile feature,
         IReadOnlyList<QuantilePoint> points,
         int bins,
-        double deviation
+        double deviation,
+        bool isolatesTies
     )
     {
-        var edges = Edges(points, bins);
+        var edges = QuantileBins.Edges(points, bins);
+        if (isolatesTies)
+            edges = QuantileBins.IsolateTies(edges, points, bins, feature.Datatype);
+
         var range = QuantilePoints.ValueAt(points, 0.75) - QuantilePoints.ValueAt(points, 0.25);
         var spread = range > 0 ? range / NormalRange : deviation;
         return feature with
         {
             Edges = edges,
-            Expected = Expected(points, edges),
+            Expected = QuantileBins.Count(points, edges),
             Center = QuantilePoints.ValueAt(points, 0.5),
             Spread = spread > 0 ? spread : null,
         };
@@ -359,41 +370,6 @@ public static class ProfileBuilder
             return null;
         var no = points[0].Value == 0 ? points[0].Rank : 0;
         return 1 - ((double)no / points[^1].Rank);
-    }
-
-    // Ends of bins are values of the reference, whose ranks are known there without a guess.
-    private static double[] Edges(IReadOnlyList<QuantilePoint> points, int bins)
-    {
-        // Of one value alone, what matters is whether live ones are below, at or above it.
-        if (points[0].Value == points[^1].Value)
-            return [Math.BitDecrement(points[0].Value), points[0].Value];
-        var edges = new List<double>(bins);
-        for (var i = 1; i < bins; i++)
-        {
-            var value = QuantilePoints.ValueAt(points, (double)i / bins);
-            if ((edges.Count == 0 || value > edges[^1]) && value < points[^1].Value)
-                edges.Add(value);
-        }
-        // More than the last bin's share is the largest value: it gets a bin of its own.
-        if (edges.Count == 0)
-            edges.Add(points[^2].Value);
-        return [.. edges];
-    }
-
-    private static long[] Expected(IReadOnlyList<QuantilePoint> points, double[] edges)
-    {
-        var expected = new long[edges.Length + 1];
-        var (before, at) = (0L, 0);
-        for (var bin = 0; bin < edges.Length; bin++)
-        {
-            var rank = before;
-            while (at < points.Count && points[at].Value <= edges[bin])
-                rank = points[at++].Rank;
-            expected[bin] = rank - before;
-            before = rank;
-        }
-        expected[^1] = points[^1].Rank - before;
-        return expected;
     }
 
     private static string Key(FeatureProfile[] features, int windowSeconds, DistancePlan? distance)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Watching;
 
@@ -48,6 +49,10 @@ public static class WatchCounts
                 .All(pair => pair.First.Bins.Count == pair.Second.BinCount);
     }
 
+    /// <summary>Returns the mean and spread of a numeric feature's values.</summary>
+    internal static SampleSummary Summarize(FeatureCounts counts) =>
+        SampleSummary.OfSums(counts.Count, counts.Sum, counts.SquaredSum, counts.SquaredDeviations);
+
     private static FeatureCounts Add(FeatureCounts a, FeatureCounts b) =>
         new()
         {
@@ -56,6 +61,7 @@ public static class WatchCounts
             Missing = a.Missing + b.Missing,
             Sum = a.Sum + b.Sum,
             SquaredSum = a.SquaredSum + b.SquaredSum,
+            SquaredDeviations = Summarize(a).Merge(Summarize(b)).SquaredDeviations,
             Minimum = Least(a.Minimum, b.Minimum),
             Maximum = -Least(-a.Maximum, -b.Maximum),
         };

@@ -117,7 +117,7 @@ public static class WatchMeasures
             Missing = counts.Missing,
             Mean = isNumber ? mean : null,
             StandardDeviation = isNumber
-                ? Math.Sqrt(Math.Max(0, (counts.SquaredSum / counts.Count) - (mean * mean)))
+                ? Math.Sqrt(WatchCounts.Summarize(counts).SquaredDeviations / counts.Count)
                 : null,
             Minimum = counts.Minimum,
             Maximum = counts.Maximum,

@@ -95,7 +95,10 @@ internal sealed class ExperimentReader(HttpContext context)
             );
         if (
             query.Runs.Count > 0
-            && (query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null } || NameContains is { Length: > 0 })
+            && (
+                query is not { Filter: null, OrderBy: [], Offset: 0, Limit: null }
+                || NameContains is { Length: > 0 }
+            )
         )
             throw new InvalidInputException(
                 "The parameter 'run' cannot be combined with filter, orderBy, offset or limit. Remove either 'run' or those other parameters."

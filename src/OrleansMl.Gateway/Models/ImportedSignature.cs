@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Gateway.Models;
@@ -14,6 +15,8 @@ internal static class ImportedSignature
     {
         signature = ImportedTable.WithColumns(WithClasses(signature, options), options.Columns);
         signature = ImportedTable.WithTarget(signature, options.Target);
+        if (options.PositiveClass is { } positive)
+            signature = PositiveClasses.Record(signature, positive);
         foreach (var name in options.Missing)
             CheckMissing(signature, name);
         return signature with

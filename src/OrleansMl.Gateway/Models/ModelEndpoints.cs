@@ -94,6 +94,10 @@ internal static class ModelEndpoints
                 "The target column, which holds the ground truth for the model's predictions."
             )
             .TakesQuery(
+                "positiveClass",
+                "The class that precision, recall, F1, PR AUC and fairness gaps refer to, if the model has two classes. Default: the class named true, yes, y, 1 or positive; otherwise the rarer class in the evaluated data."
+            )
+            .TakesQuery(
                 "dataset",
                 "The training dataset, as 'name' or 'name@version'. Drift monitoring and explanations use it as their reference data."
             )

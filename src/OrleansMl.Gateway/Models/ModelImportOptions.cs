@@ -24,6 +24,9 @@ internal sealed record ModelImportOptions(
     /// <summary>The column with the true values of what the model predicts.</summary>
     public string? Target { get; init; }
 
+    /// <summary>The positive class of a model with two classes; null if it is not named.</summary>
+    public string? PositiveClass { get; init; }
+
     /// <summary>The dataset version that the model was trained on. The caller's right to read it has been checked.</summary>
     public DatasetVersionId? Dataset { get; init; }
 }

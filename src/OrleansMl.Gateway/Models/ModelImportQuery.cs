@@ -39,6 +39,7 @@ internal static class ModelImportQuery
         {
             Columns = Limit([.. request.Query["column"].OfType<string>()], "columns"),
             Target = QueryReading.Text(request, "target"),
+            PositiveClass = QueryReading.Text(request, "positiveClass"),
             Dataset = await FindDatasetAsync(model, context),
         };
     }

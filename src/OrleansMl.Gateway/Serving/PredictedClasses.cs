@@ -1,18 +1,16 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Gateway.Serving;
 
 /// <summary>
-/// The classes in a classifier's answer. Models trained here give <c>{name}</c>, the label, beside <c>{name}_probabilities</c>, or
-/// <c>{name}_probability</c> of true. A foreign one gives scores, one a label of its signature; they count as probabilities when they look
-/// like some: from 0 to 1, with a sum of 1. If its signature names a label output, that output decides the class.
+/// The classes in a classifier's response. Scores count as probabilities if they are from 0 to 1 and sum to 1. If there is a label
+/// output, it decides the class.
 /// </summary>
 internal sealed class PredictedClasses
 {
-    private const string ProbabilitiesSuffix = "_probabilities";
-    private const string ProbabilitySuffix = "_probability";
     private const double SumTolerance = 1e-3;
 
     private readonly TensorRows? _scores;
@@ -42,42 +40,18 @@ internal sealed class PredictedClasses
     /// <summary>Null when the answer has no classes.</summary>
     public static PredictedClasses? Find(InferenceResponse response, ModelSignature signature)
     {
-        if (signature.LabelOutput is not null)
-            return FindImported(response, signature);
+        if (ModelOutputs.FindClasses(signature, response.Outputs) is not { } found)
+            return null;
+        if (signature.LabelOutput is null)
+            return new(found.Scores, found.Label, found.Classes, found.IsBinary);
 
-        foreach (var output in response.Outputs)
-        {
-            if (!IsScore(output))
-                continue;
-            if (
-                output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
-                && output.Shape.Count == 2
-            )
-                return new(
-                    output,
-                    Label(response, output.Name, ProbabilitiesSuffix),
-                    Labels(signature, (int)output.Shape[1]),
-                    isBinary: false
-                );
-            if (
-                output.Name.EndsWith(ProbabilitySuffix, StringComparison.Ordinal)
-                && output.Shape.Skip(1).All(d => d == 1)
-            )
-                return new(
-                    output,
-                    Label(response, output.Name, ProbabilitySuffix),
-                    BinaryLabels(signature),
-                    isBinary: true
-                );
-        }
-        var scores = response.Outputs.FirstOrDefault(output =>
-            IsScore(output)
-            && output.Shape.Count == 2
-            && output.Shape[1] == signature.ClassLabels.Count
-        );
-        return scores is null
+        // An imported classifier's own rule may differ from its highest score.
+        return found.Label is null
             ? null
-            : new(scores, label: null, signature.ClassLabels, isBinary: false);
+            : new(found.Scores, found.Label, found.Classes, found.IsBinary)
+            {
+                Imported = signature,
+            };
     }
 
     /// <summary>An example's answer.</summary>
@@ -149,23 +123,6 @@ internal sealed class PredictedClasses
         writer.WriteEndObject();
     }
 
-    private static PredictedClasses? FindImported(
-        InferenceResponse response,
-        ModelSignature signature
-    )
-    {
-        if (
-            response.Outputs.FirstOrDefault(output => output.Name == signature.LabelOutput)
-            is not { } label
-        )
-            return null;
-
-        var scores = response.Outputs.FirstOrDefault(output =>
-            output.Name == signature.ProbabilitiesOutput
-        );
-        return new(scores, label, signature.ClassLabels, isBinary: false) { Imported = signature };
-    }
-
     private string ReadLabel(int row)
     {
         var value = _label![row].NextText();
@@ -190,31 +147,4 @@ internal sealed class PredictedClasses
         }
         return fallback;
     }
-
-    private static InferenceTensor? Label(
-        InferenceResponse response,
-        string scores,
-        string suffix
-    ) =>
-        response.Outputs.FirstOrDefault(output =>
-            output.Name == scores[..^suffix.Length]
-            && output.Datatype is "BYTES" or "INT64" or "BOOL"
-        );
-
-    private static IReadOnlyList<string> Labels(ModelSignature signature, int classes) =>
-        signature.ClassLabels.Count == classes
-            ? signature.ClassLabels
-            : [.. Enumerable.Range(0, classes).Select(i => i.ToString())];
-
-    // If a model also has a category output, the signature's labels belong to that output.
-    private static IReadOnlyList<string> BinaryLabels(ModelSignature signature) =>
-        signature.ClassLabels.Count == 2
-        && !signature.Outputs.Any(output =>
-            output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
-        )
-            ? signature.ClassLabels
-            : ["false", "true"];
-
-    private static bool IsScore(InferenceTensor tensor) =>
-        tensor.Datatype is "FP32" or "FP64" or "FP16" && tensor.Shape.Count > 0;
 }

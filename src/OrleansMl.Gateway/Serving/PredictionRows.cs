@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;
@@ -11,15 +12,19 @@ internal sealed class PredictionRows
     private readonly PredictedClasses? _classes;
     private readonly TensorRows[] _outputs;
     private readonly TensorRows? _value;
+    private readonly int _auxiliary;
 
     public PredictionRows(InferenceResponse response, ModelSignature signature)
     {
         _classes = PredictedClasses.Find(response, signature);
         _outputs = [.. response.Outputs.Select(output => new TensorRows(output))];
+        var predicted = ModelOutputs.CountPredictionTensors(signature);
+        _auxiliary = signature.Outputs.Count - predicted;
         // An explanation's outputs come after the model's own.
         if (
             _classes is null
-            && signature is { Task: "regression", Outputs.Count: 1 }
+            && signature.Task == "regression"
+            && predicted == 1
             && _outputs is [{ Tensor: var only } first, ..]
             && only.Datatype is not ("BYTES" or "BOOL")
             && only.Shape.Skip(1).All(d => d == 1)
@@ -59,7 +64,7 @@ internal sealed class PredictionRows
     public void WriteBare(Utf8JsonWriter writer)
     {
         // More outputs than a label and its probabilities are further targets, which a label alone would drop.
-        var classes = _outputs.Length <= 2 ? _classes : null;
+        var classes = _outputs.Length - _auxiliary <= 2 ? _classes : null;
         var isLiteral = classes?.Names.All(IsJsonLiteral) == true;
         for (var row = 0; row < Count; row++)
         {

@@ -41,6 +41,11 @@ internal static class TrafficEndpoints
                 JsonSchemaType.Integer
             )
             .TakesQuery(
+                "experiment",
+                "The number of the current experiment or of one of the last 10 that ended. Default: the current experiment, or the last one that ended if traffic is no longer divided between versions.",
+                JsonSchemaType.Integer
+            )
+            .TakesQuery(
                 "confidence",
                 "Confidence level of the significance tests, from 0.5 to 0.9999.",
                 JsonSchemaType.Number
@@ -77,12 +82,20 @@ internal static class TrafficEndpoints
                 $"confidence: expected a number from 0.5 to 0.9999, got '{text}'."
             );
         var grain = await context.OfModelAsync<IModelTrafficGrain>(model);
-        return await grain.CompareAsync(
-            QueryReading.OptionalInteger(context.Request, "baseline", 1, int.MaxValue),
-            QueryReading.OptionalInteger(context.Request, "candidate", 1, int.MaxValue),
-            confidence,
-            context.RequestAborted
-        );
+        var baseline = QueryReading.OptionalInteger(context.Request, "baseline", 1, int.MaxValue);
+        var candidate = QueryReading.OptionalInteger(context.Request, "candidate", 1, int.MaxValue);
+        var aborted = context.RequestAborted;
+        return
+            QueryReading.OptionalInteger(context.Request, "experiment", 1, int.MaxValue)
+                is { } experiment
+            ? await grain.CompareExperimentAsync(
+                experiment,
+                baseline,
+                candidate,
+                confidence,
+                aborted
+            )
+            : await grain.CompareAsync(baseline, candidate, confidence, aborted);
     }
 
     private static async Task<TrafficSnapshot> CommandAsync(

@@ -1,12 +1,13 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Comparing;
 
 /// <summary>Scores a version beside another one, by slices.</summary>
-public sealed class EvaluateWork(ComparedVersions versions)
+public sealed class EvaluateWork(IGrainFactory grains, ComparedVersions versions)
     : IWork<EvaluateDocument, ModelComparison>,
         IDerivedWork<EvaluateDocument, ModelComparison>
 {
@@ -18,6 +19,18 @@ public sealed class EvaluateWork(ComparedVersions versions)
         EvaluateDocument document,
         CancellationToken cancellationToken
     ) => versions.FindAsync(document, "champion", cancellationToken);
+
+    /// <inheritdoc/>
+    /// <remarks>A result is stale if its rows have been blocked or unblocked since.</remarks>
+    public async Task<bool> IsThereAsync(
+        ModelComparison result,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(result);
+        return await BlockedRows.FindWarningAsync(grains, result.Dataset, cancellationToken)
+            == result.Warnings?.FirstOrDefault(BlockedRows.IsWarning);
+    }
 
     /// <inheritdoc/>
     public Task<ModelComparison> RunAsync(

@@ -6,6 +6,7 @@ using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
@@ -128,6 +129,7 @@ public sealed class ModelComparer(
         }
         var warnings = models
             .Select(version => UnseenRows.Warn(version, dataset))
+            .Prepend(await BlockedRows.FindWarningAsync(grains, dataset.Id, cancellationToken))
             .OfType<string>()
             .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
             .ToList();

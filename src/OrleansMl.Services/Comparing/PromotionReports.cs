@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
@@ -20,7 +21,7 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
     /// <param name="version">The version.</param>
     /// <param name="metrics">The metrics that the rules name.</param>
     /// <param name="rows">The dataset that the promotion names, and its split; null if it names no dataset.</param>
-    /// <param name="problems">Receives the reason if a report cannot be computed.</param>
+    /// <param name="problems">Receives the reason if a report cannot be computed, and a warning if one evaluated blocked rows.</param>
     /// <param name="stop">Ends the wait.</param>
     internal async Task<IReadOnlyList<ReportSummary>> GetAsync(
         string promotion,
@@ -99,11 +100,32 @@ public sealed class PromotionReports(IGrainFactory grains, IProjects projects, T
                 if (stored is [{ IsHeldOut: false }, ..])
                     break;
             }
+
+            var evaluated = needed.Select(metric => metric.FindIn(stored)?.Dataset);
+            await WarnOfBlockedRowsAsync(evaluated.OfType<DatasetVersionId>(), problems, stop);
             return stored;
 
             bool IsRelevant(ReportSummary report) =>
                 (dataset is null || report.Dataset == dataset)
                 && (split is null || report.Split == split);
+        }
+    }
+
+    // A stored report may be older than the block, so its own findings are not enough.
+    private async Task WarnOfBlockedRowsAsync(
+        IEnumerable<DatasetVersionId> datasets,
+        List<string> problems,
+        CancellationToken stop
+    )
+    {
+        foreach (var dataset in datasets.Distinct())
+        {
+            if (await BlockedRows.FindWarningAsync(grains, dataset, stop) is not { } warning)
+                continue;
+
+            var problem = $"Warning: {warning.TrimEnd('.')}";
+            if (!problems.Contains(problem))
+                problems.Add(problem);
         }
     }
 

@@ -6,6 +6,12 @@ namespace OrleansMl.Services.Datasets;
 /// <summary>Warns about blocked rows, which can still be read by giving a version's number.</summary>
 public static class BlockedRows
 {
+    private const string Consequence = "so results based on it may be wrong.";
+
+    /// <summary>Whether a text is a warning of <see cref="FindWarningAsync"/>.</summary>
+    internal static bool IsWarning(string text) =>
+        text.Contains(Consequence, StringComparison.Ordinal);
+
     /// <summary>Returns a warning if a version is blocked or inherited the rows of a blocked version; otherwise null.</summary>
     public static async Task<string?> FindWarningAsync(
         IGrainFactory grains,
@@ -24,7 +30,7 @@ public static class BlockedRows
 
         var advice = $"To leave out the blocked rows, use '{id.Name}' without a version number.";
         if (blocked.Contains(id.Version))
-            return $"Dataset version {id} is blocked, so results based on it may be wrong. {advice}";
+            return $"Dataset version {id} is blocked, {Consequence} {advice}";
 
         var version = await grain.DescribeVersionAsync(id.Version, cancellationToken);
         var inherited = version?.Shards.FirstOrDefault(shard =>
@@ -32,6 +38,6 @@ public static class BlockedRows
         );
         return inherited is null
             ? null
-            : $"Dataset version {id} contains rows of the blocked version {id.Name}@{inherited.GetImportVersion()}, so results based on it may be wrong. {advice}";
+            : $"Dataset version {id} contains rows of the blocked version {id.Name}@{inherited.GetImportVersion()}, {Consequence} {advice}";
     }
 }

@@ -7,6 +7,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Voters;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Lineage;
@@ -171,10 +172,9 @@ public sealed class FunctionBinder(
     {
         var rows = RowSource.Of(dataset);
         using var inputs = await signatures.OfRowsAsync(model, rows, cancellationToken);
-        var targets = inputs.Signature.Outputs.Count(output =>
-            output.Name.EndsWith("_probability", StringComparison.Ordinal)
-            || output.Name.EndsWith("_probabilities", StringComparison.Ordinal)
-        );
+        var targets = ModelOutputs
+            .Describe(inputs.Signature)
+            .Count(output => output.Probabilities is not null);
         if (targets > 1)
             throw new InvalidInputException(
                 $"Model {model} predicts {targets} targets; expected one. Wrap it in a pipeline that selects one output."

@@ -7,6 +7,7 @@ using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Models;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
@@ -77,6 +78,8 @@ public sealed class LabelWork(
             .. VoteNotes.Of(resolved, all),
             .. human.Notes,
         ];
+        if (await BlockedRows.FindWarningAsync(grains, resolved.Dataset.Id, stop) is { } blocked)
+            notes.Insert(0, blocked);
 
         var inputs = InputsOf(resolved, human.Revision);
         var origin = new DatasetOrigin

@@ -8,6 +8,7 @@ using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Services.Reports;
@@ -74,6 +75,15 @@ internal sealed partial class ReportBuilder(
         var data = await loader.LoadAsync(subject, request, stop);
         foreach (var note in data.Notes)
             general.AddNote(note);
+
+        if (await BlockedRows.FindWarningAsync(grains, dataset.Id, stop) is { } blocked)
+            general.AddFinding(
+                FindingSeverity.Warning,
+                TrainingWarningCodes.BlockedData,
+                blocked,
+                $"{dataset.Id}",
+                "Run the report on a dataset version that is not blocked (--data)."
+            );
 
         var units = await TrainingDatasets.CompareUnitsAsync(
             grains,

@@ -1,6 +1,7 @@
 using System.Numerics;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
@@ -48,7 +49,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
             Label = data.Target.Truth.Name,
             Classes = classes,
             ModelClassCount = reader.ModelClassCount,
-            PositiveClass = classes.Count == 2 ? FindPositiveClass() : null,
+            PositiveClass = classes.Count == 2 ? FindPositiveClass(context) : null,
             Quantile = data.Target.Quantile,
             Evaluated = evaluated.Rows,
             Predictions = evaluated.Predictions with { ClassCount = classes.Count },
@@ -68,16 +69,26 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
         };
     }
 
-    private int FindPositiveClass()
+    private int FindPositiveClass(ReportContext context)
     {
-        var (reader, classes) = (data.Reader, data.Reader.Classes);
-        if (reader.PositiveLabel is { } label)
+        var (version, classes) = (context.Version, data.Reader.Classes);
+        if (PositiveClasses.FindRecorded(version, data.Target.Output) is { } label)
             return classes[0] == label ? 0 : 1;
+        if (PositiveClasses.FindByName(classes) is { } named)
+            return named;
 
-        // A model that declares no classes has them in the order of the rows, which must not matter.
-        return reader.ModelClassCount == 0 && string.CompareOrdinal(classes[0], classes[1]) > 0
-            ? 0
-            : 1;
+        var dataset = context.Dataset!;
+        var counts = PositiveClasses.Count(
+            classes,
+            version.Signature,
+            dataset,
+            data.Target.Truth.Name
+        );
+        var positive = PositiveClasses.Choose(classes, counts);
+        general.AddNote(
+            $"The positive class is '{classes[positive]}', {(counts[0] == counts[1] ? "the last class by name" : $"the rarer class in {dataset.Id}")}, because the model does not record one. To choose it, import the model with --positive-class."
+        );
+        return positive;
     }
 
     private void RequireLabels(ReportContext context)

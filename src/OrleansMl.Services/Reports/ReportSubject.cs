@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Interpretability;
 using OrleansMl.Core.Reports.Rows;
@@ -93,6 +94,7 @@ internal sealed record ReportSubject(
             _ = ExplainedClass.IndexOf(explained, reader.Classes);
         foreach (var group in request.Groups)
             ReportTarget.RequireColumn(dataset, "groups", group);
+        GroupMetrics.RequireDistinctNames(request.Groups);
         return new(version, dataset, null)
         {
             Originals = dataset.Id == requested ? originals : await FindOriginalsAsync(dataset.Id),

@@ -5,6 +5,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
@@ -44,7 +45,12 @@ internal sealed class ReportWork(
     ) =>
         result.FailedSections.Count == 0
         && (await reports.FindAsync(result.Model, full: null, cancellationToken))?.Artifact
-            == result.Artifact;
+            == result.Artifact
+        // A report from before its rows were blocked lacks the warning.
+        && (
+            result.Dataset is not { } rows
+            || await BlockedRows.FindWarningAsync(grains, rows, cancellationToken) is null
+        );
 
     public async Task<ReportSummary> RunAsync(
         WorkContext<ReportDocument, ReportSummary> work,

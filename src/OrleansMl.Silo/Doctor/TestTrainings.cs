@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Data;
@@ -185,7 +186,9 @@ internal sealed class TestTrainings : IAsyncDisposable
         using var session = _services
             .GetRequiredService<IInferenceEngine>()
             .Load(outcome.OnnxPath, outcome.Signature!);
-        var probabilities = session.Run(sample.Inputs, ["label_probabilities"])[0];
+        var probabilities = session.Run(sample.Inputs, [ModelOutputs.ProbabilitiesName("label")])[
+            0
+        ];
         return new TestModel(
             MemoryMarshal.Cast<byte, float>(probabilities.Data.Span).ToArray(),
             GoldenCheck.Verify(session, sample),

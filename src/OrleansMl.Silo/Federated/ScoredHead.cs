@@ -57,7 +57,7 @@ internal sealed class ScoredHead
                 metrics
                     .Category(index)
                     .Add(
-                        Values(outputs, $"{_head.Name}_probabilities"),
+                        Values(outputs, PlanSignature.ProbabilitiesOutput(_head)),
                         [.. rows.Select(row => ClassOf(truth, row))]
                     );
                 break;
@@ -65,7 +65,7 @@ internal sealed class ScoredHead
                 metrics
                     .Binary(index)
                     .Add(
-                        Values(outputs, $"{_head.Name}_probability"),
+                        Values(outputs, PlanSignature.ProbabilityOutput(_head)),
                         [.. rows.Select(row => FlagOf(truth, row))]
                     );
                 break;

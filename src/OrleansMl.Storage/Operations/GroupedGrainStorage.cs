@@ -23,13 +23,21 @@ internal sealed class GroupedGrainStorage(
 
     private readonly NumericGrainKeys _numericKeys = new(provider, database);
 
-    public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    public async Task ReadStateAsync<T>(
+        string stateName,
+        GrainId grainId,
+        IGrainState<T> grainState
+    )
     {
         var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
         await provider.ReadStateAsync(stateName, stored, grainState, CancellationToken.None);
     }
 
-    public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    public async Task ClearStateAsync<T>(
+        string stateName,
+        GrainId grainId,
+        IGrainState<T> grainState
+    )
     {
         var stored = await _numericKeys.FindAsync<T>(stateName, grainId);
         await provider.ClearStateAsync(stateName, stored, grainState, CancellationToken.None);

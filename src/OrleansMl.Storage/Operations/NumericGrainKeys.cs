@@ -17,7 +17,8 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
             return grainId;
 
         var kind = KindOf(stateName);
-        var owners = await FindOwnersAsync(kind, number) ?? await AssignAsync(kind, number, grainId);
+        var owners =
+            await FindOwnersAsync(kind, number) ?? await AssignAsync(kind, number, grainId);
         return Locate(grainId, owners);
     }
 
@@ -35,7 +36,8 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
     }
 
     private static string? NumberOf(GrainId grainId) =>
-        !grainId.TryGetGuidKey(out _, out _) && grainId.TryGetIntegerKey(out var value, out var extension)
+        !grainId.TryGetGuidKey(out _, out _)
+        && grainId.TryGetIntegerKey(out var value, out var extension)
             ? $"{value:x}{(extension is null ? "" : $"+{extension}")}"
             : null;
 
@@ -50,9 +52,12 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
         };
 
     private static GrainId Locate(GrainId grainId, string owners) =>
-        $" {owners} ".Contains($" {grainId.Key} ", StringComparison.Ordinal) ? grainId : Escape(grainId);
+        $" {owners} ".Contains($" {grainId.Key} ", StringComparison.Ordinal)
+            ? grainId
+            : Escape(grainId);
 
-    private static GrainId Escape(GrainId grainId) => GrainId.Create(grainId.Type, $"={grainId.Key}");
+    private static GrainId Escape(GrainId grainId) =>
+        GrainId.Create(grainId.Type, $"={grainId.Key}");
 
     private async Task<string?> FindOwnersAsync(string kind, string number) =>
         await database.ScalarAsync(

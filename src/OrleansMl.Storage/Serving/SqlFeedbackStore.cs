@@ -1,3 +1,4 @@
+using System.Data.Common;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Storage.Operations;
@@ -7,6 +8,9 @@ namespace OrleansMl.Storage.Serving;
 /// <inheritdoc/>
 internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
 {
+    private const string TallyColumns =
+        "version, count, sum, sum_of_squares, squared_deviations, deviations_count";
+
     public Task<int> RecordAsync(
         string model,
         IReadOnlyList<FeedbackEntry> outcomes,
@@ -40,18 +44,7 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
                         .GroupBy(outcome => (outcome.Experiment, outcome.Version))
                         .OrderBy(same => same.Key)
                 )
-                {
-                    await connection.RunAsync(
-                        "INSERT INTO oml_feedback_tally (model, experiment, version, count, sum, sum_of_squares) VALUES (@model, @experiment, @version, @count, @sum, @squares) ON CONFLICT (model, experiment, version) DO UPDATE SET count = oml_feedback_tally.count + excluded.count, sum = oml_feedback_tally.sum + excluded.sum, sum_of_squares = oml_feedback_tally.sum_of_squares + excluded.sum_of_squares",
-                        token,
-                        ("model", model),
-                        ("experiment", same.Key.Experiment),
-                        ("version", (long)same.Key.Version),
-                        ("count", (long)same.Count()),
-                        ("sum", same.Sum(outcome => outcome.Value)),
-                        ("squares", same.Sum(outcome => outcome.Value * outcome.Value))
-                    );
-                }
+                    await AddToTallyAsync(connection, model, [.. same], token);
                 return added.Count;
             },
             cancellationToken
@@ -62,19 +55,29 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
         long experiment,
         CancellationToken cancellationToken
     ) =>
-        await database.QueryAsync(
+        await database.ExecuteAsync(
             "read outcomes",
-            "SELECT version, count, sum, sum_of_squares FROM oml_feedback_tally WHERE model = @model AND experiment = @experiment ORDER BY version",
-            row => new OutcomeTally
+            async (connection, token) =>
             {
-                Version = (int)row.GetInt64(0),
-                Count = row.GetInt64(1),
-                Sum = row.GetDouble(2),
-                SumOfSquares = row.GetDouble(3),
+                var tallies = await connection.QueryAsync(
+                    $"SELECT {TallyColumns} FROM oml_feedback_tally WHERE model = @model AND experiment = @experiment ORDER BY version",
+                    ReadTally,
+                    token,
+                    ("model", model),
+                    ("experiment", experiment)
+                );
+                for (var i = 0; i < tallies.Count; i++)
+                {
+                    var key = KeyOf(model, experiment, tallies[i].Version);
+                    if (await RecountAsync(connection, key, tallies[i], 0, token) is { } exact)
+                        tallies[i] = tallies[i] with
+                        {
+                            SquaredDeviations = exact.SquaredDeviations,
+                        };
+                }
+                return tallies;
             },
-            cancellationToken,
-            ("model", model),
-            ("experiment", experiment)
+            cancellationToken
         );
 
     public Task ForgetAsync(
@@ -89,4 +92,79 @@ internal sealed class SqlFeedbackStore(Database database) : IFeedbackStore
             ("model", model),
             ("before", before.ToUnixTimeMilliseconds())
         );
+
+    /// <summary>Adds outcomes of one version in one experiment.</summary>
+    private static async Task AddToTallyAsync(
+        DbConnection connection,
+        string model,
+        List<FeedbackEntry> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = KeyOf(model, outcomes[0].Experiment, outcomes[0].Version);
+
+        // Creates or locks the row, so that concurrent writers merge one after the other.
+        var stored = await connection.QueryAsync(
+            $"INSERT INTO oml_feedback_tally (model, experiment, version, count, sum, sum_of_squares) VALUES (@model, @experiment, @version, 0, 0, 0) ON CONFLICT (model, experiment, version) DO UPDATE SET count = oml_feedback_tally.count RETURNING {TallyColumns}",
+            ReadTally,
+            cancellationToken,
+            key
+        );
+        var values = outcomes.ConvertAll(outcome => outcome.Value);
+        var merged =
+            await RecountAsync(connection, key, stored[0], values.Count, cancellationToken)
+            ?? SampleSummary.Of(stored[0]).Merge(SampleSummary.Of(values));
+        await connection.RunAsync(
+            "UPDATE oml_feedback_tally SET count = @count, sum = @sum, sum_of_squares = @squares, squared_deviations = @deviations, deviations_count = @count WHERE model = @model AND experiment = @experiment AND version = @version",
+            cancellationToken,
+            [
+                .. key,
+                ("count", merged.Count),
+                ("sum", merged.Sum),
+                ("squares", stored[0].SumOfSquares + values.Sum(value => value * value)),
+                ("deviations", merged.SquaredDeviations),
+            ]
+        );
+    }
+
+    /// <summary>
+    /// Summarizes the individual outcomes if an earlier release stored only sums that have lost their variance to rounding. Returns null
+    /// if the tally is accurate, or if some of its outcomes have been forgotten.
+    /// </summary>
+    private static async Task<SampleSummary?> RecountAsync(
+        DbConnection connection,
+        (string, object?)[] key,
+        OutcomeTally tally,
+        int added,
+        CancellationToken cancellationToken
+    )
+    {
+        const double Cancellation = 1e-9;
+        if (
+            tally.SquaredDeviations is not null
+            || SampleSummary.Of(tally).SquaredDeviations >= tally.SumOfSquares * Cancellation
+        )
+            return null;
+
+        var values = await connection.QueryAsync(
+            "SELECT value FROM oml_feedback WHERE model = @model AND experiment = @experiment AND version = @version",
+            row => row.GetDouble(0),
+            cancellationToken,
+            key
+        );
+        return values.Count == tally.Count + added ? SampleSummary.Of(values) : null;
+    }
+
+    private static (string, object?)[] KeyOf(string model, long experiment, int version) =>
+        [("model", model), ("experiment", experiment), ("version", (long)version)];
+
+    private static OutcomeTally ReadTally(DbDataReader row) =>
+        new()
+        {
+            Version = (int)row.GetInt64(0),
+            Count = row.GetInt64(1),
+            Sum = row.GetDouble(2),
+            SumOfSquares = row.GetDouble(3),
+            SquaredDeviations = row.GetInt64(5) == row.GetInt64(1) ? row.GetDouble(4) : null,
+        };
 }

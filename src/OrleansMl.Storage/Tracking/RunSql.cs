@@ -146,10 +146,10 @@ internal sealed class RunSql(TrackingDialect dialect, string run = "r.seq")
 
     private string Like(string column, SearchClause clause)
     {
-        var (comparator, pattern) = clause.Operator == SearchOperator.Contains ? dialect.Contains(clause.Text) : dialect.Like(
-            clause.Text,
-            clause.Operator == SearchOperator.LikeIgnoringCase
-        );
+        var (comparator, pattern) =
+            clause.Operator == SearchOperator.Contains
+                ? dialect.Contains(clause.Text)
+                : dialect.Like(clause.Text, clause.Operator == SearchOperator.LikeIgnoringCase);
         return $"{column} {comparator} {Bind(pattern)}";
     }
 

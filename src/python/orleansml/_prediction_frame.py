@@ -25,6 +25,8 @@ class PredictionFrame:
 
     def add(self, prediction: Json) -> None:
         for name, value in prediction["outputs"].items():
+            if self._outputs.get(name, {}).get("auxiliary"):
+                continue
             self._values[name].append(value[0] if isinstance(value, list) and len(value) == 1 else value)
         for label, probability in prediction.get("probabilities", {}).items():
             self._probabilities[label].append(probability)

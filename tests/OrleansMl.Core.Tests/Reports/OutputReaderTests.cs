@@ -82,7 +82,7 @@ public sealed class OutputReaderTests
     [Fact]
     public void A_second_category_output_never_gets_the_classes_of_the_first()
     {
-        string[] names = ["first_probabilities", "second_probabilities"];
+        string[] names = ["first", "second"];
         var version = new ModelVersionSnapshot
         {
             Id = new ModelVersionId("m", 1),
@@ -93,12 +93,22 @@ public sealed class OutputReaderTests
                 Inputs = [],
                 Outputs =
                 [
-                    .. names.Select(name => new TensorSignature
-                    {
-                        Name = name,
-                        Datatype = "FP32",
-                        Shape = [-1, 2],
-                    }),
+                    .. names.SelectMany<string, TensorSignature>(name =>
+                        [
+                            new()
+                            {
+                                Name = name,
+                                Datatype = "BYTES",
+                                Shape = [-1],
+                            },
+                            new()
+                            {
+                                Name = $"{name}_probabilities",
+                                Datatype = "FP32",
+                                Shape = [-1, 2],
+                            },
+                        ]
+                    ),
                 ],
                 ClassLabels = ["high", "low"],
             },

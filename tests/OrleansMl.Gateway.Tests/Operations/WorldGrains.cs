@@ -184,6 +184,18 @@ internal sealed class WorldTrafficGrain(ClusterWorld world) : Grain, IModelTraff
         return Task.FromResult(new FeedbackResult { Counted = outcomes.Count });
     }
 
+    public async Task<VersionComparison> CompareExperimentAsync(
+        long experiment,
+        int? baseline,
+        int? candidate,
+        double confidence,
+        CancellationToken cancellationToken
+    ) =>
+        await CompareAsync(baseline, candidate, confidence, cancellationToken) with
+        {
+            Experiment = experiment,
+        };
+
     public Task<VersionComparison> CompareAsync(
         int? baseline,
         int? candidate,

@@ -97,7 +97,9 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
         var released = silo.Host.Services.GetRequiredKeyedService<IGrainStorage>("ado-net");
         var storage = silo.Host.Services.GetRequiredKeyedService<IGrainStorage>("oml");
         await WriteAsync(released, "model-serving", "012");
-        await RunAsync("INSERT INTO oml_catalogue (kind, key, status, created_ticks, summary) VALUES ('model', '012', '', 0, '{}')");
+        await RunAsync(
+            "INSERT INTO oml_catalogue (kind, key, status, created_ticks, summary) VALUES ('model', '012', '', 0, '{}')"
+        );
         string[] names = ["12", "007", "7", "beef", "0beef", "00", "0"];
 
         foreach (var name in names)
@@ -113,7 +115,12 @@ public abstract class OrleansContract(DatabaseProvider provider, PostgresServer 
         Assert.Equal("007", await ReadAsync(released, "model", "007"));
 
         static Task WriteAsync(IGrainStorage storage, string state, string key) =>
-            storage.WriteStateAsync(state, GrainId.Create("probe", key), new GrainState<ProbeState>(new ProbeState(key)), Token);
+            storage.WriteStateAsync(
+                state,
+                GrainId.Create("probe", key),
+                new GrainState<ProbeState>(new ProbeState(key)),
+                Token
+            );
 
         static async Task<string?> ReadAsync(IGrainStorage storage, string state, string key)
         {

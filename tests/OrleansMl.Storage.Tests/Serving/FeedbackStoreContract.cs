@@ -1,5 +1,6 @@
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Storage.Operations;
+using OrleansMl.Storage.Serving;
 using OrleansMl.Storage.Tests.Operations;
 
 namespace OrleansMl.Storage.Tests.Serving;
@@ -37,6 +38,31 @@ public abstract class FeedbackStoreContract(DatabaseProvider? provider, Postgres
         );
         Assert.Equal(7, Assert.Single(await Store.ReadAsync("churn", 8, Token)).Sum);
         Assert.Empty(await Store.ReadAsync("absent", 7, Token));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_variance_of_large_outcomes_is_kept_across_calls(bool isPreviousRelease)
+    {
+        var entries = Enumerable
+            .Range(0, 20)
+            .Select(i => Entry($"{i}", 1, 1e10 + (i < 10 ? -1 : 1)));
+        foreach (var some in entries.Chunk(7))
+        {
+            await Store.RecordAsync("churn", some, Token);
+            if (isPreviousRelease && Store is SqlFeedbackStore)
+                await Get<Database>()
+                    .RunAsync(
+                        "test",
+                        "UPDATE oml_feedback_tally SET squared_deviations = 0, deviations_count = 0",
+                        Token
+                    );
+        }
+
+        var tally = Assert.Single(await Store.ReadAsync("churn", 7, Token));
+
+        Assert.Equal(20.0 / 19, SampleSummary.Of(tally).Variance, 1e-4);
     }
 
     [Fact]

@@ -52,7 +52,9 @@ public abstract partial class TrackingStoreContract
             await Store.CreateRunAsync(run.Info with { Name = name }, run.Batch, Token);
         }
 
-        foreach (var (text, expected) in new[] { ("0% off", 0), ("_", 2), (@"[*?]\.ö", 4), ("*", 4) })
+        foreach (
+            var (text, expected) in new[] { ("0% off", 0), ("_", 2), (@"[*?]\.ö", 4), ("*", 4) }
+        )
         {
             var query = new RunQuery([0]) { Filter = [SearchGrammar.RunNameContains(text)] };
             var found = await Store.SearchRunsAsync(query, Token);

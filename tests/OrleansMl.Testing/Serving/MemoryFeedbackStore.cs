@@ -53,6 +53,7 @@ public sealed class MemoryFeedbackStore(FaultPlan faults) : IFeedbackStore
                         Count = values.Count(),
                         Sum = values.Sum(),
                         SumOfSquares = values.Sum(value => value * value),
+                        SquaredDeviations = SampleSummary.Of(values).SquaredDeviations,
                     }),
             ]);
     }

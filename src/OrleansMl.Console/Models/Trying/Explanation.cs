@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Console.Models.Trying;
 
@@ -19,15 +20,11 @@ public sealed record Explanation(
     private const string Prefix = "explanation_";
 
     /// <summary>Returns the output to explain: the probabilities, or else the first number. Null if there is none.</summary>
-    internal static TensorSignature? FindOutput(ModelSignature signature)
-    {
-        var numbers = signature
-            .Outputs.Where(output => output.Datatype.StartsWith("FP", StringComparison.Ordinal))
-            .ToList();
-        return numbers.Find(output => output.Name == signature.ProbabilitiesOutput)
-            ?? numbers.Find(IsProbability)
-            ?? numbers.FirstOrDefault();
-    }
+    internal static TensorSignature? FindOutput(ModelSignature signature) =>
+        ModelOutputs.FindProbabilities(signature)
+        ?? signature.Outputs.FirstOrDefault(output =>
+            output.Datatype.StartsWith("FP", StringComparison.Ordinal)
+        );
 
     /// <summary>Reads the additional outputs of an explained prediction.</summary>
     internal static Explanation Of(
@@ -55,23 +52,16 @@ public sealed record Explanation(
         double Last(string name) => Number(outputs[Prefix + name]);
     }
 
-    private static bool IsProbability(TensorSignature output) =>
-        output.Name.Contains("probabilit", StringComparison.Ordinal);
-
     private static string Describe(ModelSignature signature, int target)
     {
-        var (output, labels) = (FindOutput(signature)!, signature.ClassLabels);
+        var output = FindOutput(signature)!;
         var isSingle = output.Shape.Skip(1).All(size => size == 1);
-
-        // The signature lists the classes of only one output.
-        var hasClasses =
-            output.Name == signature.ProbabilitiesOutput
-            || (IsProbability(output) && signature.Outputs.Count(IsProbability) == 1);
-        if (hasClasses && isSingle && labels.Count == 2)
+        var labels = ModelOutputs.FindProbabilities(signature) is null
+            ? []
+            : ModelOutputs.Find(signature, output.Name)!.Classes;
+        if (isSingle && labels.Count == 2)
             return $"the probability of {labels[1]}";
-        if (hasClasses && isSingle && signature.Task == "binary")
-            return "the probability of true";
-        if (hasClasses && !isSingle && target < labels.Count)
+        if (!isSingle && target < labels.Count)
             return $"the probability of {labels[target]}";
         return isSingle ? output.Name : $"{output.Name}[{target}]";
     }

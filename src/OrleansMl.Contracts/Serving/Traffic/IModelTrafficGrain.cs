@@ -42,7 +42,10 @@ public interface IModelTrafficGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
-    /// <summary>Tests whether two model versions differ significantly in the current traffic experiment.</summary>
+    /// <summary>
+    /// Tests whether two model versions differ significantly in the current traffic experiment. If traffic is no longer divided between
+    /// versions, the last experiment that ended is used.
+    /// </summary>
     /// <param name="baseline">
     /// The baseline version. In a canary rollout, null selects the version being replaced. Otherwise, null selects the lowest version number.
     /// </param>
@@ -55,6 +58,18 @@ public interface IModelTrafficGrain : IGrainWithStringKey
     [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
     [Alias("Compare")]
     Task<VersionComparison> CompareAsync(
+        int? baseline,
+        int? candidate,
+        double confidence,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Like <see cref="CompareAsync"/>, but for the current experiment or one of the last 10 that ended, selected by its number.</summary>
+    /// <exception cref="NotFoundException">The experiment's results are not stored, or one of the versions has no requests and no outcomes.</exception>
+    [ClientAccess(Permission.Read, ClientScope.Key, OwnerOnly = true)]
+    [Alias("CompareExperiment")]
+    Task<VersionComparison> CompareExperimentAsync(
+        long experiment,
         int? baseline,
         int? candidate,
         double confidence,

@@ -20,4 +20,8 @@ public sealed record OutcomeTally
     /// <summary>The sum of the squared outcomes.</summary>
     [Id(3)]
     public double SumOfSquares { get; init; }
+
+    /// <summary>The sum of the outcomes' squared deviations from their mean. Null if an earlier release recorded the latest outcomes.</summary>
+    [Id(4)]
+    public double? SquaredDeviations { get; init; }
 }

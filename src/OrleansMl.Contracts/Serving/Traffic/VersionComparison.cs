@@ -28,4 +28,8 @@ public sealed record VersionComparison
     /// <summary>The metrics for which both versions have at least two observations.</summary>
     [Id(5)]
     public required IReadOnlyList<MetricComparison> Metrics { get; init; }
+
+    /// <summary>When the experiment ended, or null if it is still running.</summary>
+    [Id(6)]
+    public DateTimeOffset? EndedAt { get; init; }
 }

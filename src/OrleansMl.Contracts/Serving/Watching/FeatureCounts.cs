@@ -36,4 +36,8 @@ public sealed record FeatureCounts
     /// <summary>The largest value, or null if there are no values.</summary>
     [Id(6)]
     public double? Maximum { get; init; }
+
+    /// <summary>The sum of the values' squared deviations from their mean. Null if an earlier release counted the values.</summary>
+    [Id(7)]
+    public double? SquaredDeviations { get; init; }
 }

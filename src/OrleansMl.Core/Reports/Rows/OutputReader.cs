@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Watching;
@@ -28,13 +29,9 @@ internal sealed class OutputReader
     public OutputReader(ModelVersionSnapshot version, ReportTarget target)
     {
         (_signature, _truth) = (version.Signature, target.Truth);
-        var trained = TrainedOutputs.Find(version, target.Output);
         (_label, _scores, var classes) = version.Lineage.Config is null
-            ? FindImported(target)
-            : FindTrained(
-                target.Output,
-                TrainedOutputs.ClassesOf(version, $"{target.Output}_probabilities")
-            );
+            ? FindImported(version, target)
+            : FindTrained(version, target.Output);
         if (version.Lineage.Config is not null && _label is not null && classes.Count == 0)
             throw new InvalidInputException(
                 $"label: {version.Id} does not record the classes of its output '{target.Output}'. Create the report for the model's first categorical output instead, or train the model again."
@@ -49,11 +46,6 @@ internal sealed class OutputReader
             throw new InvalidInputException(
                 $"{version.Id} predicts numbers, but the column '{_truth.Name}' holds strings. Choose another column with --label. If the model is a classifier, import it with its class names (oml model import --labels)."
             );
-
-        var threshold = _signature
-            .Outputs.FirstOrDefault(output => output.Name == target.Output)
-            ?.Threshold;
-        PositiveLabel = trained?.PositiveClass ?? threshold?.PositiveClass;
     }
 
     /// <summary>The model's classes, then the other labels that were read so far.</summary>
@@ -64,9 +56,6 @@ internal sealed class OutputReader
 
     /// <summary>Whether the model predicts classes.</summary>
     public bool IsClassification { get; }
-
-    /// <summary>The positive class that training chose, if any.</summary>
-    public string? PositiveLabel { get; }
 
     /// <summary>Whether the scores were not probabilities, and were converted as logits.</summary>
     public bool ConvertsLogits => _areLogits == true;
@@ -127,19 +116,27 @@ internal sealed class OutputReader
         );
     }
 
-    private (string? Label, string? Scores, IReadOnlyList<string> Classes) FindTrained(
-        string output,
-        IReadOnlyList<string> classes
-    )
-    {
-        if (_signature.Outputs.Any(each => each.Name == $"{output}_probabilities"))
-            return (output, $"{output}_probabilities", classes);
-        return _signature.Outputs.Any(each => each.Name == $"{output}_probability")
-            ? (output, $"{output}_probability", ["false", "true"])
-            : (null, output, []);
-    }
+    private static (string? Label, string? Scores, IReadOnlyList<string> Classes) FindTrained(
+        ModelVersionSnapshot version,
+        string output
+    ) =>
+        ModelOutputs.Find(version.Signature, output) switch
+        {
+            { Kind: OutputKind.Binary, IsLabeled: true, Probabilities.Name: var scores } binary => (
+                binary.Name,
+                scores,
+                ["false", "true"]
+            ),
+            { IsLabeled: true, Probabilities.Name: var scores } category => (
+                category.Name,
+                scores,
+                TrainedOutputs.ClassesOf(version, scores)
+            ),
+            _ => (null, output, []),
+        };
 
     private (string? Label, string? Scores, IReadOnlyList<string> Classes) FindImported(
+        ModelVersionSnapshot version,
         ReportTarget target
     )
     {
@@ -148,7 +145,7 @@ internal sealed class OutputReader
             return (label, classes.Count > 0 ? _signature.ProbabilitiesOutput : null, classes);
 
         // A model that was exported here and imported again keeps the names of its outputs.
-        if (FindTrained(target.Output, classes) is { Label: not null, Classes.Count: > 0 } exported)
+        if (FindTrained(version, target.Output) is { Label: not null, Classes.Count: > 0 } exported)
             return exported;
 
         var floats = outputs

@@ -37,7 +37,7 @@ public sealed class ArmPosterior
         var weight = prior.PriorWeight + n;
         var mean = ((prior.PriorWeight * prior.PriorMean) + outcomes.Sum) / weight;
         var observed = n == 0 ? prior.PriorMean : outcomes.Sum / n;
-        var scatter = Math.Max(0, outcomes.SumOfSquares - (n * observed * observed));
+        var scatter = SampleSummary.Of(outcomes).SquaredDeviations;
         var apart = observed - prior.PriorMean;
         var shape = (prior.PriorWeight + n) / 2;
         var scale =

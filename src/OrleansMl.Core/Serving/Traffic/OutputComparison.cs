@@ -2,6 +2,7 @@ using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Core.Serving.Traffic;
 
@@ -29,6 +30,8 @@ public readonly record struct OutputComparison(
     {
         ArgumentNullException.ThrowIfNull(live);
         ArgumentNullException.ThrowIfNull(shadow);
+        // With a decision threshold, the label is not the class with the highest score.
+        var hasLabel = ModelOutputs.HasLabeledClasses(live);
         bool[]? agrees = null;
         long numbers = 0;
         double distance = 0;
@@ -53,8 +56,6 @@ public readonly record struct OutputComparison(
                     largest = Math.Max(largest, apart);
                 }
                 var columns = rows == 0 ? 0 : left.Length / rows;
-                // With a decision threshold, the label is not the class with the highest probability.
-                var hasLabel = live.Any(label => a.Name == $"{label.Name}_probabilities");
                 if (a.Shape.Count == 2 && columns > 1 && !hasLabel)
                     Judge(
                         rows,

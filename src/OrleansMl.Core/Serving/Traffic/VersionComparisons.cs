@@ -17,18 +17,26 @@ public static class VersionComparisons
     {
         List<MetricComparison> metrics = [];
         Add(
-            new(baseline.Requests, baseline.Errors, baseline.Errors),
-            new(candidate.Requests, candidate.Errors, candidate.Errors),
+            SampleSummary.OfSums(baseline.Requests, baseline.Errors, baseline.Errors),
+            SampleSummary.OfSums(candidate.Requests, candidate.Errors, candidate.Errors),
             (a, b) => SignificanceTests.Proportions("error_rate", a, b, confidence)
         );
         Add(
-            new(baseline.Requests - baseline.Errors, baseline.Seconds, baseline.SquaredSeconds),
-            new(candidate.Requests - candidate.Errors, candidate.Seconds, candidate.SquaredSeconds),
+            SampleSummary.OfSums(
+                baseline.Requests - baseline.Errors,
+                baseline.Seconds,
+                baseline.SquaredSeconds
+            ),
+            SampleSummary.OfSums(
+                candidate.Requests - candidate.Errors,
+                candidate.Seconds,
+                candidate.SquaredSeconds
+            ),
             (a, b) => SignificanceTests.Means("latency_seconds", a, b, confidence)
         );
         Add(
-            new(baselineOutcomes.Count, baselineOutcomes.Sum, baselineOutcomes.SumOfSquares),
-            new(candidateOutcomes.Count, candidateOutcomes.Sum, candidateOutcomes.SumOfSquares),
+            SampleSummary.Of(baselineOutcomes),
+            SampleSummary.Of(candidateOutcomes),
             (a, b) =>
                 kind == OutcomeKind.Binary
                     ? SignificanceTests.Proportions("outcome", a, b, confidence)

@@ -96,7 +96,10 @@ public sealed class SearchGrammar
     public static SearchClause RunNameContains(string text)
     {
         TrackingRules.CheckLength(text, FilterParser.MaxPatternLength, "name filter");
-        return new(new SearchField(FieldKind.Attribute, "run_name"), SearchOperator.Contains) { Text = text };
+        return new(new SearchField(FieldKind.Attribute, "run_name"), SearchOperator.Contains)
+        {
+            Text = text,
+        };
     }
 
     /// <summary>Parses a filter such as <c>metrics.auc > 0.9 AND params.depth = '6'</c>. An empty filter has no clauses.</summary>

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -69,14 +70,14 @@ public static class PlanSignature
     public static string ProbabilitiesOutput(HeadPlan head)
     {
         ArgumentNullException.ThrowIfNull(head);
-        return $"{head.Name}_probabilities";
+        return ModelOutputs.ProbabilitiesName(head.Name);
     }
 
     /// <summary>The output with the probability of true, N.</summary>
     public static string ProbabilityOutput(HeadPlan head)
     {
         ArgumentNullException.ThrowIfNull(head);
-        return $"{head.Name}_probability";
+        return ModelOutputs.ProbabilityName(head.Name);
     }
 
     private static List<string> Values(InputTransform transform)

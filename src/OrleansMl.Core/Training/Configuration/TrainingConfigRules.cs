@@ -1,5 +1,6 @@
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Models;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
@@ -59,14 +60,15 @@ internal static class TrainingConfigRules
         // The graph's outputs are the name and the name with a suffix: none may meet another tensor's name.
         for (var i = 0; i < config.Outputs.Count; i++)
         {
-            var suffix = config.Outputs[i].Type switch
+            var name = config.Outputs[i].Name;
+            var probabilities = config.Outputs[i].Type switch
             {
-                FeatureType.Category or FeatureType.Ordinal => "_probabilities",
-                FeatureType.Binary => "_probability",
+                FeatureType.Category or FeatureType.Ordinal => ModelOutputs.ProbabilitiesName(name),
+                FeatureType.Binary => ModelOutputs.ProbabilityName(name),
                 _ => null,
             };
-            if (suffix is not null)
-                CheckName(config.Outputs[i].Name + suffix, $"output_features[{i}]");
+            if (probabilities is not null)
+                CheckName(probabilities, $"output_features[{i}]");
         }
 
         void CheckName(string name, string path)

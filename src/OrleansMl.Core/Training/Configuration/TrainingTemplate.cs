@@ -2,6 +2,7 @@ using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -26,9 +27,7 @@ public static class TrainingTemplate
         var choices = ColumnChooser.Choose(
             dataset,
             targets,
-            outputs.SelectMany(o =>
-                new[] { o.Name, $"{o.Name}_probability", $"{o.Name}_probabilities" }
-            )
+            outputs.SelectMany(o => ModelOutputs.ReservedNames(o.Name))
         );
 
         var text = new StringBuilder();

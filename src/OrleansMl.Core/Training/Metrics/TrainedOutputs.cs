@@ -1,28 +1,26 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Core.Training.Metrics;
 
 /// <summary>Finds what training stored about the outputs of a version.</summary>
 public static class TrainedOutputs
 {
-    private const string Probabilities = "_probabilities";
-
     /// <summary>Returns the classes of a trained model's tensor of class probabilities, in its order; empty if they are unknown, and for any other tensor.</summary>
     public static IReadOnlyList<string> ClassesOf(ModelVersionSnapshot version, string tensor)
     {
         ArgumentNullException.ThrowIfNull(version);
         ArgumentNullException.ThrowIfNull(tensor);
-        if (!tensor.EndsWith(Probabilities, StringComparison.Ordinal))
+        if (
+            ModelOutputs.Find(version.Signature, tensor) is not { Kind: OutputKind.Category } output
+            || output.Probabilities?.Name != tensor
+        )
             return [];
-        if (Find(version, tensor[..^Probabilities.Length]) is { Classes.Count: > 0 } summary)
-            return summary.Classes;
 
-        // The signature lists the classes of the first category output only.
-        var first = version.Signature.Outputs.FirstOrDefault(output =>
-            output.Name.EndsWith(Probabilities, StringComparison.Ordinal)
-        );
-        return first?.Name == tensor ? version.Signature.ClassLabels : [];
+        return Find(version, output.Name) is { Classes.Count: > 0 } summary
+            ? summary.Classes
+            : output.Classes;
     }
 
     /// <summary>Returns an output's baseline, its positive class and its predictions for a split; null when the version has none.</summary>

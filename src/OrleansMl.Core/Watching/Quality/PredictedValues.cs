@@ -1,18 +1,16 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Core.Watching.Quality;
 
 /// <summary>
-/// Finds what a model said in its outputs. Classifiers trained here give <c>{name}</c>, the label, beside <c>{name}_probabilities</c>, or
-/// <c>{name}_probability</c> of true; foreign ones give scores, one a label of their signature, which count as probabilities when they are
-/// from 0 to 1 with a sum of 1; else the first output of one text, truth value or whole number a row is the label. Of a regression it is the
-/// first output of one number a row.
+/// Reads a model's predictions from its outputs. A classifier's scores count as probabilities if they are from 0 to 1 and sum to 1.
+/// Without scores, the first output with one string, boolean or integer per row is the label. A regression's prediction is the first
+/// output with one number per row.
 /// </summary>
 public static class PredictedValues
 {
-    private const string ProbabilitiesSuffix = "_probabilities";
-    private const string ProbabilitySuffix = "_probability";
     private const double SumTolerance = 1e-3;
 
     /// <summary>Whether an output may be needed: those of thousands of elements a row that are none are not worth a copy.</summary>
@@ -30,43 +28,18 @@ public static class PredictedValues
     {
         ArgumentNullException.ThrowIfNull(signature);
         ArgumentNullException.ThrowIfNull(outputs);
-        if (outputs.FirstOrDefault(output => output.Name == signature.LabelOutput) is { } predicted)
-            return OfImportedClassifier(signature, predicted, outputs);
         // The margins of a classifier without probabilities do not show its class.
-        if (signature is { LabelOutput: not null, ProbabilitiesOutput: null })
+        if (
+            signature is { LabelOutput: { } imported, ProbabilitiesOutput: null }
+            && outputs.All(output => output.Name != imported)
+        )
             return [];
 
         if (signature.Task != "regression")
         {
-            foreach (var output in outputs.Where(IsScore))
-            {
-                if (
-                    output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
-                    && output.Shape.Count == 2
-                )
-                    return Classes(
-                        output,
-                        Beside(outputs, output.Name[..^ProbabilitiesSuffix.Length]),
-                        Labels(signature, (int)output.Shape[1])
-                    );
-                if (
-                    output.Name.EndsWith(ProbabilitySuffix, StringComparison.Ordinal)
-                    && IsOne(output)
-                )
-                    return Binary(
-                        output,
-                        Beside(outputs, output.Name[..^ProbabilitySuffix.Length]),
-                        BinaryLabels(signature)
-                    );
-            }
-            var scores = outputs.FirstOrDefault(output =>
-                IsScore(output)
-                && output.Shape.Count == 2
-                && signature.ClassLabels.Count > 1
-                && output.Shape[1] == signature.ClassLabels.Count
-            );
-            if (scores is not null)
-                return Classes(scores, label: null, signature.ClassLabels);
+            if (ModelOutputs.FindClasses(signature, outputs) is { } classes)
+                return OfClassifier(signature, classes);
+
             var label = outputs.FirstOrDefault(output => IsLabel(output) && IsOne(output));
             if (label is not null)
                 return [.. Texts(label).Select(text => new PredictedValue { Label = text ?? "" })];
@@ -85,18 +58,17 @@ public static class PredictedValues
             ];
     }
 
-    private static PredictedValue[] OfImportedClassifier(
-        ModelSignature signature,
-        InferenceTensor label,
-        IReadOnlyList<InferenceTensor> outputs
-    )
+    private static PredictedValue[] OfClassifier(ModelSignature signature, ClassTensors found)
     {
-        var texts = Array.ConvertAll(Texts(label), value => signature.LabelOf(value ?? ""));
-        return
-            outputs.FirstOrDefault(output => output.Name == signature.ProbabilitiesOutput)
-                is { } scores
-            ? Classes(scores, signature.ClassLabels, texts)
-            : Array.ConvertAll(texts, text => new PredictedValue { Label = text });
+        if (found.IsBinary)
+            return Binary(found.Scores!, found.Label, found.Classes);
+
+        var texts = found.Label is null
+            ? null
+            : Array.ConvertAll(Texts(found.Label), value => signature.LabelOf(value ?? ""));
+        return found.Scores is { } scores
+            ? Classes(scores, found.Classes, texts)
+            : Array.ConvertAll(texts!, text => new PredictedValue { Label = text });
     }
 
     private static PredictedValue[] Binary(
@@ -116,12 +88,6 @@ public static class PredictedValues
         }
         return values;
     }
-
-    private static PredictedValue[] Classes(
-        InferenceTensor scores,
-        InferenceTensor? label,
-        IReadOnlyList<string> labels
-    ) => Classes(scores, labels, label is null ? null : Texts(label));
 
     private static PredictedValue[] Classes(
         InferenceTensor scores,
@@ -181,9 +147,6 @@ public static class PredictedValues
         };
     }
 
-    private static InferenceTensor? Beside(IReadOnlyList<InferenceTensor> outputs, string name) =>
-        outputs.FirstOrDefault(output => output.Name == name && IsLabel(output) && IsOne(output));
-
     private static string?[] Texts(InferenceTensor label)
     {
         var texts = new string?[TensorElement.Rows(label)];
@@ -192,20 +155,6 @@ public static class PredictedValues
             texts[row] = TensorElement.Category(label.Datatype, label.Data.Span, row, ref offset);
         return texts;
     }
-
-    private static IReadOnlyList<string> Labels(ModelSignature signature, int classes) =>
-        signature.ClassLabels.Count == classes
-            ? signature.ClassLabels
-            : [.. Enumerable.Range(0, classes).Select(i => $"{i}")];
-
-    // If a model also has a category output, the signature's labels belong to that output.
-    private static IReadOnlyList<string> BinaryLabels(ModelSignature signature) =>
-        signature.ClassLabels.Count == 2
-        && !signature.Outputs.Any(output =>
-            output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
-        )
-            ? signature.ClassLabels
-            : ["false", "true"];
 
     private static bool IsScore(InferenceTensor tensor) =>
         tensor.Datatype is "FP32" or "FP64" or "FP16" && tensor.Shape.Count > 0;

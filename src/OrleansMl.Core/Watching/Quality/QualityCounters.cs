@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Watching.Quality;
 
@@ -49,6 +50,12 @@ public sealed record QualityCounters
 
     /// <summary>See <see cref="Absolute"/>.</summary>
     public double FourthPowers { get; init; }
+
+    /// <summary>The sum of the absolute errors' squared deviations from their mean; null in the counters of earlier releases.</summary>
+    public double? AbsoluteDeviations { get; init; }
+
+    /// <summary>The same for the squared errors.</summary>
+    public double? SquareDeviations { get; init; }
 
     /// <summary>By bin of the prediction's own probability: how many, the sum of the probabilities, how many were right. Empty: none.</summary>
     public IReadOnlyList<QualityBin> Calibration { get; init; } = [];
@@ -125,6 +132,8 @@ public sealed record QualityCounters
             Absolute = a.Absolute + b.Absolute,
             Squares = a.Squares + b.Squares,
             FourthPowers = a.FourthPowers + b.FourthPowers,
+            AbsoluteDeviations = a.AbsoluteErrors().Merge(b.AbsoluteErrors()).SquaredDeviations,
+            SquareDeviations = a.SquaredErrors().Merge(b.SquaredErrors()).SquaredDeviations,
             Calibration =
                 a.Calibration.Count == 0 ? b.Calibration
                 : b.Calibration.Count == 0 ? a.Calibration
@@ -143,6 +152,12 @@ public sealed record QualityCounters
                 ],
         };
     }
+
+    internal SampleSummary AbsoluteErrors() =>
+        SampleSummary.OfSums(Count - Classes, Absolute, Squares, AbsoluteDeviations);
+
+    internal SampleSummary SquaredErrors() =>
+        SampleSummary.OfSums(Count - Classes, Squares, FourthPowers, SquareDeviations);
 
     private static QualityCounters? Number(double predicted, string? label, double? actual)
     {
@@ -167,6 +182,8 @@ public sealed record QualityCounters
                 Absolute = Math.Abs(error),
                 Squares = square,
                 FourthPowers = square * square,
+                AbsoluteDeviations = 0,
+                SquareDeviations = 0,
             }
             : null;
     }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Serving.Traffic;
 
 namespace OrleansMl.Core.Watching.Quality;
 
@@ -25,9 +26,17 @@ public static class QualityMeasures
         if (tally.Scored > 0)
         {
             metrics.Add(
-                Mean(WatchMeasure.LogLoss, tally.LogLoss, tally.LogLossSquares, tally.Scored)
+                Mean(
+                    WatchMeasure.LogLoss,
+                    SampleSummary.OfSums(tally.Scored, tally.LogLoss, tally.LogLossSquares)
+                )
             );
-            metrics.Add(Mean(WatchMeasure.Brier, tally.Brier, tally.BrierSquares, tally.Scored));
+            metrics.Add(
+                Mean(
+                    WatchMeasure.Brier,
+                    SampleSummary.OfSums(tally.Scored, tally.Brier, tally.BrierSquares)
+                )
+            );
             metrics.Add(
                 new QualityMetric
                 {
@@ -38,18 +47,10 @@ public static class QualityMeasures
                 }
             );
         }
-        var numbers = tally.Count - tally.Classes;
-        if (numbers > 0)
+        if (tally.Count > tally.Classes)
         {
-            metrics.Add(
-                Mean(WatchMeasure.MeanAbsoluteError, tally.Absolute, tally.Squares, numbers)
-            );
-            var square = Mean(
-                WatchMeasure.RootMeanSquareError,
-                tally.Squares,
-                tally.FourthPowers,
-                numbers
-            );
+            metrics.Add(Mean(WatchMeasure.MeanAbsoluteError, tally.AbsoluteErrors()));
+            var square = Mean(WatchMeasure.RootMeanSquareError, tally.SquaredErrors());
             metrics.Add(
                 square with
                 {
@@ -80,11 +81,10 @@ public static class QualityMeasures
     }
 
     // None of these is below 0.
-    private static QualityMetric Mean(WatchMeasure measure, double sum, double squares, long count)
+    private static QualityMetric Mean(WatchMeasure measure, SampleSummary losses)
     {
-        var mean = sum / count;
-        var variance = Math.Max(0, (squares / count) - (mean * mean));
-        var half = Z * Math.Sqrt(variance / count);
+        var mean = losses.Mean;
+        var half = Z * Math.Sqrt(losses.SquaredDeviations) / losses.Count;
         return new QualityMetric
         {
             Measure = measure,

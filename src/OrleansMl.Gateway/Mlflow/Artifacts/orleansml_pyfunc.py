@@ -24,7 +24,7 @@ class Model:
         feed = {
             spec["name"]: read_input(spec, data, len(self.signature["inputs"])) for spec in self.signature["inputs"]
         }
-        names = [spec["name"] for spec in self.signature["outputs"]]
+        names = [spec["name"] for spec in self.signature["outputs"] if not spec.get("auxiliary")]
         outputs = {
             name: values.ravel() if values.ndim == 2 and values.shape[1] == 1 else values
             for name, values in zip(names, self.run(names, feed), strict=True)

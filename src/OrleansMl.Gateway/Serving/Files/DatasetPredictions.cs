@@ -10,6 +10,7 @@ using OrleansMl.Core.Validation;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 
@@ -17,6 +18,7 @@ namespace OrleansMl.Gateway.Serving.Files;
 
 /// <summary>Streams the predictions for a dataset's rows in the same form as those for a file.</summary>
 internal sealed class DatasetPredictions(
+    IGrainFactory grains,
     InferenceService service,
     PredictionStream stream,
     ModelSignatures signatures,
@@ -61,9 +63,19 @@ internal sealed class DatasetPredictions(
             training.Columns,
             TableInputs.Names(callers)
         );
+        var blocked = await BlockedRows.FindWarningAsync(
+            grains,
+            dataset.Id,
+            context.RequestAborted
+        );
         var table = new ScoredTable(
             RowSource.Of(dataset),
-            [.. warnings.Select(warning => $"warning: {warning}")],
+            [
+                .. warnings
+                    .Prepend(blocked)
+                    .OfType<string>()
+                    .Select(warning => $"warning: {warning}"),
+            ],
             columns => ReadAsync(dataset, split, columns, context.RequestAborted)
         );
         await stream.WriteAsync(route, table, context);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Serving.Json;
 
@@ -10,8 +11,6 @@ namespace OrleansMl.Gateway.Serving.Files;
 /// <summary>One output of a model as a column of a table: a value as it is, the likeliest class of scores, the probability of the predicted class.</summary>
 internal sealed class PredictionColumn
 {
-    private const string ProbabilitiesSuffix = "_probabilities";
-
     private readonly string _output;
     private readonly IReadOnlyList<string> _labels;
     private readonly bool _isProbability;
@@ -41,9 +40,10 @@ internal sealed class PredictionColumn
         if (_isProbability)
             return "each row's predicted class, not of one fixed class";
 
-        return signature.Outputs.Any(o =>
-            o.Datatype == "BOOL" && $"{o.Name}_probability" == _output
-        )
+        return
+            ModelOutputs.Find(signature, _output)
+                is { Kind: OutputKind.Binary, Value.Datatype: "BOOL" } binary
+            && binary.Name != _output
             ? "true, even in rows where false is predicted"
             : null;
     }
@@ -65,7 +65,7 @@ internal sealed class PredictionColumn
     {
         if (
             signature.ClassLabels.Count > 0
-            || signature.Outputs.Any(o => o.Name.EndsWith("_probability", StringComparison.Ordinal))
+            || ModelOutputs.Describe(signature).Any(output => output.Kind is OutputKind.Binary)
         )
             yield return Plain("explained_class", "explained_class", takesLast: true);
         yield return Plain("explained_value", "explanation_value", takesLast: true);
@@ -89,7 +89,7 @@ internal sealed class PredictionColumn
     {
         var isProbability = output.Name == signature.ProbabilitiesOutput;
         var name = isProbability
-            ? $"{NameOf(label, signature)}_probability"
+            ? ModelOutputs.ProbabilityName(NameOf(label, signature))
             : NameOf(output, signature);
         return new PredictionColumn($"predicted_{name}", output.Name, labels: [], isProbability)
         {
@@ -97,29 +97,39 @@ internal sealed class PredictionColumn
         };
     }
 
-    private static IReadOnlyList<PredictionColumn> OfOutputs(ModelSignature signature) =>
-        [
-            .. signature.Outputs.Select(output =>
-            {
-                var isProbability =
-                    output.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
-                    && signature.Outputs.Any(o =>
-                        o.Name == output.Name[..^ProbabilitiesSuffix.Length]
-                    );
-                var isScore = output.Datatype.StartsWith("FP", StringComparison.Ordinal);
+    private static IReadOnlyList<PredictionColumn> OfOutputs(ModelSignature signature)
+    {
+        var owners = ModelOutputs
+            .Describe(signature)
+            .ToLookup(output => output.Probabilities?.Name);
+        return [.. signature.Outputs.Select(Column)];
+
+        PredictionColumn Column(TensorSignature tensor)
+        {
+            if (
+                owners[tensor.Name].FirstOrDefault() is
+                { Kind: OutputKind.Category, IsLabeled: true } category
+            )
                 return new PredictionColumn(
-                    $"predicted_{(isProbability ? $"{output.Name[..^ProbabilitiesSuffix.Length]}_probability" : NameOf(output, signature))}",
-                    output.Name,
-                    isScore ? signature.ClassLabels : [],
-                    isProbability
+                    $"predicted_{ModelOutputs.ProbabilityName(category.Name)}",
+                    tensor.Name,
+                    category.Classes,
+                    isProbability: true
                 )
                 {
-                    Threshold = signature
-                        .Outputs.FirstOrDefault(o => o.Name + ProbabilitiesSuffix == output.Name)
-                        ?.Threshold,
+                    Threshold = category.Value.Threshold,
                 };
-            }),
-        ];
+
+            var isScore =
+                tensor.Datatype.StartsWith("FP", StringComparison.Ordinal) && !tensor.Auxiliary;
+            return new PredictionColumn(
+                $"predicted_{NameOf(tensor, signature)}",
+                tensor.Name,
+                isScore ? signature.ClassLabels : [],
+                isProbability: false
+            );
+        }
+    }
 
     /// <summary>Returns the predicted column's name, or the output's if several outputs predict that column, as quantiles do.</summary>
     private static string NameOf(TensorSignature output, ModelSignature signature) =>

@@ -1,13 +1,16 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Sequences;
 using OrleansMl.Core.Trust;
+using OrleansMl.Core.Watching;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
@@ -101,6 +104,12 @@ internal sealed partial class ModelServingGrain(
 
         await RequireSameInputsAsync(model, current.Policy, change.Policy, cancellationToken);
         await RequireSequencesAsync(model, current.Policy, change.Policy, cancellationToken);
+        var warnings = await FindWarningsAsync(
+            model,
+            current.Policy,
+            change.Policy,
+            cancellationToken
+        );
 
         current = _state.Current;
         if (change.Expected is { } expected && expected != current.Revision)
@@ -115,7 +124,7 @@ internal sealed partial class ModelServingGrain(
             ChangedAt = time.GetUtcNow(),
             ChangedBy = ChangeNotes.CallerOr(change.By),
         };
-        var snapshot = Snapshot(next);
+        var snapshot = Snapshot(next) with { Warnings = warnings.Count > 0 ? warnings : null };
         await _state.CommitAsync(
             next with
             {
@@ -194,6 +203,51 @@ internal sealed partial class ModelServingGrain(
         // Building the initial state validates its values.
         _ = InitialState.Of(sequences, version.Signature);
     }
+
+    private async Task<List<string>> FindWarningsAsync(
+        ModelSnapshot model,
+        ServingPolicy current,
+        ServingPolicy next,
+        CancellationToken cancellationToken
+    )
+    {
+        if (next.Watch is not { } watch)
+            return [];
+
+        var routed = next.Traffic is { } traffic ? TrafficPolicyChecks.Sharing(traffic, model) : [];
+        List<ModelSignature> signatures = [];
+        foreach (var number in model.Aliases.Values.Append(model.LatestVersion).Union(routed))
+        {
+            var version = await GrainFactory
+                .GetGrain<IModelGrain>(Model)
+                .GetVersionAsync(number, cancellationToken);
+            if (version is not null)
+                signatures.Add(version.Signature);
+        }
+
+        List<string> warnings =
+            signatures.Count == 0 ? [] : [.. WatchReferences.FindUnknown(watch, model, signatures)];
+
+        // Only for a new reference has the caller's access to the dataset been checked.
+        if (
+            watch.Reference is { } reference
+            && reference != current.Watch?.Reference
+            && await CheckReferenceAsync(reference, cancellationToken) is { } problem
+        )
+            warnings.Add($"watch.reference: {problem}");
+        return warnings;
+    }
+
+    private async Task<string?> CheckReferenceAsync(
+        DatasetVersionId reference,
+        CancellationToken cancellationToken
+    ) =>
+        await GrainFactory
+            .GetGrain<IDatasetGrain>(reference.Name)
+            .DescribeVersionAsync(reference.Version, cancellationToken)
+            is null
+            ? $"Dataset version {reference} does not exist, so drift cannot be measured."
+            : await BlockedRows.FindWarningAsync(GrainFactory, reference, cancellationToken);
 
     private static bool IsUnchanged<T>(T current, T next) =>
         JsonSerializer.Serialize(current, ContractsJson.Options)

@@ -171,63 +171,6 @@ internal sealed partial class ModelTrafficGrain(
         };
     }
 
-    public async Task<VersionComparison> CompareAsync(
-        int? baseline,
-        int? candidate,
-        double confidence,
-        CancellationToken cancellationToken
-    )
-    {
-        if (!(confidence is >= 0.5 and <= 0.9999))
-            throw new InvalidInputException(
-                $"confidence: expected 0.5 to 0.9999, got {confidence}."
-            );
-
-        await SyncPolicyAsync(cancellationToken);
-        var state = _state.Current;
-        var known = state
-            .Arms.Select(arm => arm.Version)
-            .Concat(_outcomes.Select(outcome => outcome.Version))
-            .Distinct()
-            .Order()
-            .ToList();
-        if (known.Count == 0)
-            throw new NotFoundException(
-                $"Experiment {state.Experiment} of model '{Model}' has no requests or outcomes yet."
-            );
-
-        var first = baseline ?? state.Canary?.Stable ?? known[0];
-        var second = candidate ?? state.Canary?.Candidate ?? known[^1];
-        foreach (var version in new[] { first, second })
-        {
-            if (!known.Contains(version))
-                throw new NotFoundException(
-                    $"Version {version} of model '{Model}' has no requests or outcomes in experiment {state.Experiment}. Versions with data: {string.Join(", ", known)}."
-                );
-        }
-        if (first == second)
-            throw new InvalidInputException(
-                $"The baseline and the candidate are both version {first}. Choose two different versions to compare."
-            );
-
-        return new VersionComparison
-        {
-            Model = Model,
-            Experiment = state.Experiment,
-            Baseline = first,
-            Candidate = second,
-            Confidence = confidence,
-            Metrics = VersionComparisons.Compare(
-                Arm(state.Arms, first),
-                Arm(state.Arms, second),
-                Outcome(first),
-                Outcome(second),
-                state.Policy?.Outcome ?? OutcomeKind.Binary,
-                confidence
-            ),
-        };
-    }
-
     /// <summary>Reads the serving policy and starts a new experiment if its traffic section has changed.</summary>
     private async Task<ServingPolicySnapshot> SyncPolicyAsync(CancellationToken cancellationToken)
     {
@@ -255,6 +198,7 @@ internal sealed partial class ModelTrafficGrain(
             Decisions = state.Decisions,
             Sources = state.Sources,
             Commands = state.Commands,
+            Ended = EndExperiment(now),
         };
 
         var reason = policy is null
@@ -382,8 +326,10 @@ internal sealed partial class ModelTrafficGrain(
         );
     }
 
-    private OutcomeTally Outcome(int version) =>
-        _outcomes.FirstOrDefault(outcome => outcome.Version == version)
+    private OutcomeTally Outcome(int version) => Outcome(_outcomes, version);
+
+    private static OutcomeTally Outcome(IReadOnlyList<OutcomeTally> outcomes, int version) =>
+        outcomes.FirstOrDefault(outcome => outcome.Version == version)
         ?? new OutcomeTally { Version = version };
 
     private static ArmTally Arm(IReadOnlyList<ArmTally> arms, int version) =>

@@ -50,4 +50,8 @@ internal sealed record ModelTrafficState
     /// <summary>Ids of the last commands, oldest first.</summary>
     [Id(11)]
     public IReadOnlyList<string> Commands { get; init; } = [];
+
+    /// <summary>The latest ended experiments that had data for at least two versions, newest first.</summary>
+    [Id(12)]
+    public IReadOnlyList<ExperimentResults> Ended { get; init; } = [];
 }

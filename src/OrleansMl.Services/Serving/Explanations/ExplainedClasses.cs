@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
@@ -14,11 +15,10 @@ namespace OrleansMl.Services.Serving.Explanations;
 /// <summary>Selects and names the class that is explained for each row of a request.</summary>
 internal sealed class ExplainedClasses
 {
-    private const string ProbabilitiesSuffix = "_probabilities";
     private const int MaxListed = 20;
 
     private readonly ModelSignature _signature;
-    private readonly string _output;
+    private readonly ModelOutput? _classifier;
     private readonly List<string> _names;
     private readonly int? _target;
 
@@ -31,12 +31,11 @@ internal sealed class ExplainedClasses
     public ExplainedClasses(ModelSignature signature, string output, ExplanationRequest explain)
     {
         _signature = signature;
-        _output = output;
-        _isBinary =
-            output != signature.ProbabilitiesOutput
-            && output.EndsWith("_probability", StringComparison.Ordinal)
-            && signature.Outputs.First(o => o.Name == output).Shape.Skip(1).All(size => size == 1);
-        _names = NamesOf(signature, output, _isBinary);
+        _classifier = ModelOutputs
+            .Describe(signature)
+            .FirstOrDefault(each => each.Probabilities?.Name == output);
+        _isBinary = _classifier?.Kind is OutputKind.Binary;
+        _names = [.. _classifier?.Classes ?? ClassesOfScores(signature, output)];
         _target = explain.Target;
         if (explain.Class is not { } name)
             return;
@@ -128,29 +127,29 @@ internal sealed class ExplainedClasses
         ];
     }
 
-    // The signature lists the classes of one output only.
-    private static List<string> NamesOf(ModelSignature signature, string output, bool isBinary)
+    // In a model without probabilities, the classes belong to the first output of the right width.
+    private static IReadOnlyList<string> ClassesOfScores(ModelSignature signature, string output)
     {
-        var labels = signature.ClassLabels;
-        var category = signature.Outputs.FirstOrDefault(o =>
-            o.Name.EndsWith(ProbabilitiesSuffix, StringComparison.Ordinal)
-        );
-        if (isBinary && (labels.Count != 2 || category is not null))
-            return ["false", "true"];
+        if (
+            ModelOutputs
+                .Describe(signature)
+                .Any(each => each is { Kind: OutputKind.Category, Probabilities: not null })
+        )
+            return [];
 
+        var labels = signature.ClassLabels;
         var scores = signature.Outputs.FirstOrDefault(o =>
             o.Shape is [_, var width] && (width < 0 || width == labels.Count)
         );
-        var labeled = signature.ProbabilitiesOutput ?? category?.Name ?? scores?.Name;
-        return isBinary || labeled == output ? [.. labels] : [];
+        return scores?.Name == output ? labels : [];
     }
 
     // Only a decision threshold or an imported model's own rule can make the label differ from the most probable class.
     private TensorSignature? FindLabelOutput() =>
-        _signature.Outputs.FirstOrDefault(o =>
-            (o.Threshold is not null && o.Name + ProbabilitiesSuffix == _output)
-            || (o.Name == _signature.LabelOutput && _output == _signature.ProbabilitiesOutput)
-        );
+        _classifier is { Kind: OutputKind.Category, IsLabeled: true, Value: var label }
+        && (label.Threshold is not null || label.Name == _signature.LabelOutput)
+            ? label
+            : null;
 
     private void ReadTargets(InferenceTensor labels, DecisionThreshold? threshold, int?[] targets)
     {

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
@@ -194,7 +195,7 @@ public sealed class ModelExplainer(
         var numbers = signature.Outputs.Where(o => o.Datatype != TensorDatatypes.Bytes).ToList();
         if (name is null)
             return (
-                    numbers.Find(o => o.Name.Contains("probabilit", StringComparison.Ordinal))
+                    ModelOutputs.FindProbabilities(signature)
                     ?? numbers.Find(o => o.Datatype.StartsWith("FP", StringComparison.Ordinal))
                     ?? numbers.FirstOrDefault()
                 )?.Name

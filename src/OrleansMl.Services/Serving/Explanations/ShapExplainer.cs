@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Interpretability;
 using OrleansMl.Core.Interpretability.Scores;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Routing;
@@ -212,13 +213,17 @@ public sealed class ShapExplainer(
 
     private static bool HoldsProbabilities(Job job) =>
         job.Output == job.Signature.ProbabilitiesOutput
-        || job.Output.Contains("probabilit", StringComparison.Ordinal);
+        || ModelOutputs.SuggestsProbabilities(job.Output);
 
     /// <summary>Names the elements of the output. The signature has the labels of the first output with classes only.</summary>
     private static List<string> ClassesOf(Job job, ModelVersionSnapshot? record, int width)
     {
         if (width == 1)
-            return job.Output.EndsWith("_probability", StringComparison.Ordinal) ? ["true"] : [];
+            return
+                ModelOutputs.Find(job.Signature, job.Output) is { Kind: OutputKind.Binary } binary
+                && binary.Probabilities?.Name == job.Output
+                ? ["true"]
+                : [];
 
         if (record is not null)
         {

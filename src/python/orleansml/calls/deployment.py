@@ -24,6 +24,7 @@ class DeploymentCalls(ModelCalls):
         *,
         target: str | None = None,
         classes: Sequence[Any] | None = None,
+        positive_class: str | int | bool | None = None,
         dataset: Dataset | str | None = None,
         alias: str | None = None,
         tolerance: float = 1e-5,
@@ -38,6 +39,8 @@ class DeploymentCalls(ModelCalls):
         `target` names the output after the ground-truth column, for evaluation and monitoring. `classes` names the
         classes in index order, and makes a PyTorch module a classifier. `dataset` is the training data, the reference
         for drift detection and explanations; `evaluate` and `promote` need a separate hold-out dataset.
+        `positive_class` is the class of two that precision and recall refer to. By default, this is the class named
+        true, yes, y, 1 or positive, or else the rarer class in the evaluated data.
         `alias`, such as "champion", is pointed at the new version.
 
         A PyTorch module can be fine-tuned on the cluster: it keeps its parameter names, `requires_grad`, dropout and
@@ -56,6 +59,7 @@ class DeploymentCalls(ModelCalls):
             source=converted.source,
             missing=_missing_option(converted),
             target=target,
+            positiveClass=None if positive_class is None else str(positive_class),
             dataset=None if dataset is None else dataset_id(dataset),
         )
 

@@ -72,8 +72,8 @@ public sealed class SignificanceTestsTests
     {
         var found = SignificanceTests.Proportions(
             "error_rate",
-            new(baselineCount, baselineErrors, baselineErrors),
-            new(count, errors, errors),
+            SampleSummary.OfSums(baselineCount, baselineErrors, baselineErrors),
+            SampleSummary.OfSums(count, errors, errors),
             0.95
         );
 
@@ -87,8 +87,8 @@ public sealed class SignificanceTestsTests
         // 20 of 100 and 35 of 100: pooled 0.275, z = 0.15 / sqrt(0.275 · 0.725 · 0.02).
         var found = SignificanceTests.Proportions(
             "outcome",
-            new(100, 20, 20),
-            new(100, 35, 35),
+            SampleSummary.OfSums(100, 20, 20),
+            SampleSummary.OfSums(100, 35, 35),
             0.95
         );
 
@@ -134,8 +134,8 @@ public sealed class SignificanceTestsTests
                     continue;
                 var found = SignificanceTests.Proportions(
                     "outcome",
-                    new(n, sums[0], sums[0]),
-                    new(n, sums[1], sums[1]),
+                    SampleSummary.OfSums(n, sums[0], sums[0]),
+                    SampleSummary.OfSums(n, sums[1], sums[1]),
                     0.95
                 );
                 foundSequential |= found.Significant;
@@ -154,8 +154,8 @@ public sealed class SignificanceTestsTests
     {
         var found = SignificanceTests.Proportions(
             "outcome",
-            new(20_000, 2_000, 2_000),
-            new(20_000, 2_400, 2_400),
+            SampleSummary.OfSums(20_000, 2_000, 2_000),
+            SampleSummary.OfSums(20_000, 2_400, 2_400),
             0.95
         );
 
@@ -168,8 +168,8 @@ public sealed class SignificanceTestsTests
     {
         var found = SignificanceTests.Means(
             "latency_seconds",
-            new(10, 10, 10),
-            new(10, 20, 40),
+            SampleSummary.OfSums(10, 10, 10),
+            SampleSummary.OfSums(10, 20, 40),
             0.9
         );
 
@@ -216,8 +216,7 @@ public sealed class SignificanceTestsTests
         double tail
     ) => Assert.Equal(tail, SignificanceTests.BinomialTail(successes, count, probability), 1e-12);
 
-    private static SampleSummary Summary(double[] values) =>
-        new(values.Length, values.Sum(), values.Sum(value => value * value));
+    private static SampleSummary Summary(double[] values) => SampleSummary.Of(values);
 
     private static double Variance(double[] values) =>
         values.Sum(value => Math.Pow(value - values.Average(), 2)) / (values.Length - 1);

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
@@ -37,9 +38,7 @@ internal static class AllInputs
         var choices = ColumnChooser.Choose(
             dataset,
             [.. except, .. config.Outputs.Select(output => output.Column)],
-            config.Outputs.SelectMany(output =>
-                new[] { output.Name, $"{output.Name}_probability", $"{output.Name}_probabilities" }
-            ),
+            config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name)),
             config.InputFeatures.Text,
             inherited
         );
