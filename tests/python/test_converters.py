@@ -98,7 +98,7 @@ def test_a_converted_model_scores_its_file_like_the_original(silo, name):
     status, version = upload(silo, name, case.onnx)
 
     assert status == 201, version
-    assert bool(version["unbatched"]) == (name == "torch_default")
+    assert not version["unbatched"]
     assert_like_original(score(silo, name, case.rows), case)
     if hasattr(case.model, "predict_proba"):
         label = version["signature"]["labelOutput"]

@@ -126,8 +126,11 @@ public static class SignatureChanges
         : null;
 
     // Earlier releases registered an imported output with the first dimension 1 that its file declares; one row still gives one row.
+    // The same holds for a larger batch size that an import now makes dynamic.
     private static TensorSignature WithRowsOf(TensorSignature next, TensorSignature served) =>
-        served is { Dimensions: not null, Shape: [1, ..] } && next.Shape is [< 0, ..]
+        served is { Dimensions: not null, Shape: [> 0 and var rows, ..] }
+        && next.Shape is [< 0, ..]
+        && (rows == 1 || next.Dimensions is ["batch", ..])
             ? served with
             {
                 Shape = [-1, .. served.Shape.Skip(1)],

@@ -20,6 +20,9 @@ public sealed record ForeignModel(
     /// <summary><see cref="Signature"/> with what the graph and test runs show: the task, the classes and the true shapes. Null: nothing more is known.</summary>
     public ModelSignature? Measured { get; init; }
 
+    /// <summary>The model before its batch size was made dynamic, which proved its rows independent; null if it was not.</summary>
+    public ForeignModel? FixedBatch { get; init; }
+
     /// <summary>What was rewritten and how that was checked, as sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -44,7 +44,11 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
     public ForeignModel Read(IReadOnlyList<ModelSourceFile> files, string target)
     {
         ArgumentNullException.ThrowIfNull(files);
-        return LoadingThread.Run(() => ReadHere(files, target));
+        return LoadingThread.Run(() =>
+        {
+            var model = ReadHere(files, target);
+            return target.Length == 0 ? model : WithDynamicBatch(model, files[0].Name, target);
+        });
     }
 
     public IInferenceSession Load(string path, ModelSignature signature)

@@ -1,8 +1,10 @@
+using System.Globalization;
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
+using OrleansMl.Engines.Onnx.Batches;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -21,6 +23,9 @@ internal sealed class OnnxInferenceSession(
     private readonly string[] _outputs = [.. signature.Outputs.Select(o => o.Name)];
     private readonly NativeNames _names = new(signature);
     private readonly int _required = signature.Inputs.Count(input => !input.Optional);
+
+    /// <summary>The most rows of one run, for a graph that was imported with a fixed batch size; otherwise 0.</summary>
+    private readonly int _rowsPerRun = signature.RowByRow ? 1 : ReadRowsPerRun(session);
 
     public ModelSignature Signature => signature;
 
@@ -42,7 +47,10 @@ internal sealed class OnnxInferenceSession(
         try
         {
             var wanted = outputs.Count == 0 ? _outputs : outputs;
-            return signature.RowByRow && inputs is [{ Shape: [not 1, ..] }, ..]
+            return 
+                _rowsPerRun > 0
+                && inputs is [{ Shape: [var rows, ..] }, ..]
+                && (rows == 0 || rows > _rowsPerRun)
                 ? RunRows(inputs, wanted, memory)
                 : RunInside(inputs, wanted, memory);
         }
@@ -61,6 +69,12 @@ internal sealed class OnnxInferenceSession(
         _gate.Dispose();
     }
 
+    private static int ReadRowsPerRun(InferenceSession session) =>
+        session.ModelMetadata.CustomMetadataMap.TryGetValue(DynamicBatchRewrite.RowsPerRunKey, out var text)
+        && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var rows)
+            ? rows
+            : 0;
+
     private InferenceTensor[] RunRows(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<string> outputs,
@@ -71,7 +85,8 @@ internal sealed class OnnxInferenceSession(
         return RowByRowRun.Run(
             inputs,
             [.. outputs.Select(name => signature.Outputs.First(output => output.Name == name))],
-            row => RunInside(row, outputs, memory: null),
+            slice => RunInside(slice, outputs, memory: null),
+            _rowsPerRun,
             maxOutputBytes,
             memory
         );

@@ -5,37 +5,45 @@ using OrleansMl.Core.Serving.Batching;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
-/// <summary>Serves a request of any number of rows with a graph whose batch size is fixed at 1.</summary>
+/// <summary>Serves a request of any number of rows with a graph that runs one row, or a limited number of rows, at a time.</summary>
 internal static class RowByRowRun
 {
-    private const int MaxRows = 100_000;
+    private const int MaxRuns = 100_000;
 
-    /// <summary>Runs the graph once per row and stacks the outputs.</summary>
+    /// <summary>Runs the graph once per slice of rows and stacks the outputs.</summary>
     /// <exception cref="InvalidInputException">There are too many rows, or the rows' outputs are too large or differ in shape.</exception>
     public static InferenceTensor[] Run(
         IReadOnlyList<InferenceTensor> inputs,
         IReadOnlyList<TensorSignature> outputs,
-        Func<InferenceTensor[], InferenceTensor[]> runRow,
+        Func<InferenceTensor[], InferenceTensor[]> run,
+        int rowsPerRun,
         long maxOutputBytes,
         TensorMemory? memory
     )
     {
         var rows = inputs[0].Shape[0];
-        if (rows > MaxRows || inputs.Any(input => input.Shape.Count == 0 || input.Shape[0] != rows))
+        var (most, unit) = ((long)MaxRuns * rowsPerRun, rowsPerRun == 1 ? "one row" : $"{rowsPerRun:N0} rows");
+        if (rows > most || inputs.Any(input => input.Shape.Count == 0 || input.Shape[0] != rows))
             throw new InvalidInputException(
-                $"this model runs one row at a time, so a request can have at most {MaxRows:N0} rows. All inputs must have the same number of rows. The first input, '{inputs[0].Name}', has {rows:N0} rows."
+                $"this model runs {unit} at a time, so a request can have at most {most:N0} rows. All inputs must have the same number of rows. The first input, '{inputs[0].Name}', has {rows:N0} rows."
             );
         if (rows == 0)
             return [.. outputs.Select(Empty)];
 
         List<InferenceTensor[]> results = [];
         var bytes = new long[outputs.Count];
-        foreach (var row in TensorBatches.Split(inputs, [.. Enumerable.Repeat(1, (int)rows)]))
+        int[] sizes =
+        [
+            .. Enumerable
+                .Range(0, (int)((rows - 1) / rowsPerRun) + 1)
+                .Select(i => (int)Math.Min(rowsPerRun, rows - (long)i * rowsPerRun)),
+        ];
+        foreach (var (slice, size) in TensorBatches.Split(inputs, sizes).Zip(sizes))
         {
-            results.Add(runRow(row));
+            results.Add(run(slice));
             foreach (var (i, output) in results[^1].Index())
             {
-                if (output.Shape is not [1, ..] || !output.Shape.SequenceEqual(results[0][i].Shape))
+                if (!output.Shape.SequenceEqual([size, .. results[0][i].Shape.Skip(1)]))
                     throw new InvalidInputException(
                         $"the shape of the output '{output.Name}' differs between rows; send one row per request."
                     );

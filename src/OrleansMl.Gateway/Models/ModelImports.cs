@@ -108,7 +108,7 @@ internal sealed class ModelImports(
 
         ReadOnlyMemory<byte> Score()
         {
-            var read = engine.Read(upload.Files, target);
+            var read = Read(upload, target, isUpgraded);
             var signature = SignatureOf(read, options, isUpgraded);
             using var session = engine.Load(read.Path, signature);
             var response = new InferenceResponse
@@ -131,6 +131,13 @@ internal sealed class ModelImports(
         bool isUpgraded
     ) => ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options);
 
+    private ForeignModel Read(ModelUpload upload, string target, bool isUpgraded)
+    {
+        // Silos of release 0.2.0 do not know rewritten graphs.
+        var read = engine.Read(upload.Files, target);
+        return isUpgraded ? read : read.FixedBatch ?? read;
+    }
+
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
     {
         await using var file = File.OpenRead(path);
@@ -145,7 +152,7 @@ internal sealed class ModelImports(
         bool isUpgraded
     )
     {
-        var read = engine.Read(upload.Files, target);
+        var read = Read(upload, target, isUpgraded);
         var signature = SignatureOf(read, options, isUpgraded);
         using var session = engine.Load(read.Path, signature);
         var sample = upload.Sample is { } json ? RunSample(model, session, json).Inputs : null;
@@ -178,7 +185,9 @@ internal sealed class ModelImports(
                 Signature = signature,
                 Lineage = new ModelLineage { Source = options.Source, Dataset = options.Dataset },
                 RegisteredBy = options.By,
-                Unbatched = BatchSafetyCheck.Run(session, read.Facts, sample, time) ?? "",
+                Unbatched = read.FixedBatch is null
+                    ? BatchSafetyCheck.Run(session, read.Facts, sample, time) ?? ""
+                    : BatchShapes.FindBatchingObstacle(signature) ?? "",
                 Notes = notes,
             }
         );

@@ -8,10 +8,12 @@ namespace OrleansMl.Core.Serving.Importing;
 /// <summary>Corrects an imported model's signature by running the model.</summary>
 public static class MeasuredSignature
 {
+    /// <summary>The name of a first dimension that an import has opened.</summary>
+    public const string RowsDimension = "batch";
+
     private const int TestRows = 3;
     private const int MaxTestedColumns = 2_000;
     private const double SumTolerance = 1e-3;
-    private const string RowsDimension = "batch";
 
     /// <summary>
     /// Replaces the declared output shapes by those that the model returns. Converters of tabular models declare shapes that the graph does
@@ -78,11 +80,18 @@ public static class MeasuredSignature
         )
             return signature;
 
+        return WithDynamicBatch(signature) with { RowByRow = true };
+    }
+
+    /// <summary>Opens the first dimension of every input and output.</summary>
+    public static ModelSignature WithDynamicBatch(ModelSignature signature)
+    {
+        ArgumentNullException.ThrowIfNull(signature);
         return signature with
         {
             Inputs = [.. signature.Inputs.Select(Open)],
-            Outputs = [.. signature.Outputs.Select(Open)],
-            RowByRow = true,
+            Outputs = [.. signature.Outputs.Select(output => output.AnyRank ? output : Open(output))],
+            RowByRow = false,
         };
 
         static TensorSignature Open(TensorSignature tensor) =>
