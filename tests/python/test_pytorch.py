@@ -2,6 +2,7 @@
 
 import copy
 import json
+import re
 import urllib.request
 import uuid
 
@@ -10,8 +11,10 @@ import onnx
 import pandas as pd
 import pytest
 import torch
+import torchvision
 import transformers
 from onnx import numpy_helper
+from sklearn.tree import DecisionTreeRegressor
 from torch import nn
 
 import orleansml
@@ -216,3 +219,66 @@ def test_a_new_head_is_reported_and_returned(silo, client, deployed, name):
 
     torch.testing.assert_close(result.heads, {new: module.state_dict()[old] for old, new in heads.items()})
     torch.testing.assert_close(other.body.state_dict(), module.body.state_dict())
+
+
+def test_a_version_lists_its_parameter_groups(silo, deployed):
+    _, version = deployed
+
+    shown = silo.oml("model", "show", version.id).stdout
+    as_json = json.loads(silo.oml("model", "show", version.id, "--json").stdout)
+
+    assert re.search(r"trainable: 327 parameters.*\nstem +120 +all\s*\nbody +156\s*\nfc +51", shown, re.DOTALL), shown
+    assert [group["name"] for group in as_json["trainability"]["groups"]] == ["trunk", "heads", "stem", "body", "fc"]
+    assert version.trainability().groups.loc["stem"].tolist() == [120, 120]
+
+
+def test_a_version_that_is_not_trainable_names_the_operator(client, name):
+    rows = np.arange(8.0).reshape(4, 2)
+
+    found = client.deploy(DecisionTreeRegressor().fit(rows, rows[:, 0]), name, rows).trainability()
+
+    assert not found.is_trainable
+    assert re.search(r"the operator ai.onnx.ml.TreeEnsemble\w* \(node ", found.reason)
+
+
+class Logits(nn.Module):
+    def __init__(self):
+        super().__init__()
+        self.bert = bert()
+
+    def forward(self, input_ids, attention_mask):
+        return self.bert(input_ids, attention_mask).logits
+
+
+def vit():
+    module = torchvision.models.VisionTransformer(8, 4, 1, 2, 8, 8, num_classes=3)
+    for zeros in (module.class_token, module.heads.head.weight):
+        nn.init.normal_(zeros)
+    return module
+
+
+FIXED = {
+    "vit": (vit, lambda rows: {"x": torch.randn(rows, 3, 8, 8)}),
+    "bert": (Logits, lambda rows: tokens(rows, 7)),
+    "lstm": (Recurrent, lambda rows: {"tokens": tokens(rows, 3)["input_ids"]}),
+}
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize(
+    ("kind", "size", "dynamo"),
+    [("vit", 1, True), ("bert", 4, True), ("vit", 4, False), ("bert", 1, False), ("lstm", 4, False)],
+)
+def test_a_plain_export_gets_a_dynamic_batch_size(silo, client, name, tmp_path, kind, size, dynamo):
+    create, inputs = FIXED[kind]
+    module, example, rows, path = create().eval(), inputs(size), inputs(6), tmp_path / "model.onnx"
+    torch.onnx.export(
+        module, tuple(example.values()), path, input_names=list(example), dynamo=dynamo, external_data=False
+    )
+
+    version = json.loads(send(silo, f"{name}/import", path.read_bytes()))
+
+    assert "is now dynamic" in version["notes"][0]
+    assert not version["unbatched"]
+    np.testing.assert_allclose(served(client.get_model(name), rows), module(**rows).detach(), atol=1e-4)
+    assert send(silo, f"{name}/versions/1/onnx?original=true") == path.read_bytes()

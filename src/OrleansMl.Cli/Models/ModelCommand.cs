@@ -1,6 +1,9 @@
 using System.CommandLine;
+using System.Text.Json;
 using OrleansMl.Cli.Reports;
 using OrleansMl.Cli.Training;
+using OrleansMl.Client;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
 
@@ -80,7 +83,7 @@ internal static class ModelCommand
     {
         var command = new Command(
             "show",
-            "Show a model's aliases and their history. For a single version, show its signature, lineage and scores."
+            "Show a model's aliases and their history. For a single version, show its signature, lineage, scores and parameter groups."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -107,9 +110,39 @@ internal static class ModelCommand
                 reference,
                 session.Stopping
             );
-            session.Result(version, () => ModelText.Show(session, version));
+            await ShowVersionAsync(session, version);
             return ExitCodes.Done;
         });
+    }
+
+    private static async Task ShowVersionAsync(CliSession session, ModelVersionSnapshot version)
+    {
+        Trainability? trainability = null;
+        try
+        {
+            trainability = await session.Client.Models.GetTrainabilityAsync(
+                version.Id.Name,
+                $"{version.Id.Version}",
+                session.Stopping
+            );
+        }
+        catch (OrleansMlException error)
+        {
+            // An earlier release lacks the route, and the version's record is useful without its file.
+            session.Note($"Could not find out whether {version.Id} is trainable: {error.Message}");
+        }
+
+        var json = JsonSerializer.SerializeToNode(version, ContractsJson.Options)!;
+        json["trainability"] = JsonSerializer.SerializeToNode(trainability, ContractsJson.Options);
+        session.Result(
+            json,
+            () =>
+            {
+                ModelText.Show(session, version);
+                if (trainability is not null)
+                    ModelText.Show(session, trainability);
+            }
+        );
     }
 
     /// <summary>Prints the warnings of the version that serves and of the newest version.</summary>

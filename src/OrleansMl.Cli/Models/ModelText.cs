@@ -91,6 +91,39 @@ internal static class ModelText
             session.Line($"weights {weights}");
     }
 
+    public static void Show(CliSession session, Trainability trainability)
+    {
+        if (trainability.Groups.Count == 0)
+        {
+            session.Line(
+                trainability.IsTrainable
+                    ? "trainable: a warm start adds trees"
+                    : $"not trainable: {trainability.Reason}"
+            );
+            return;
+        }
+
+        session.Line(
+            $"trainable: {trainability.Parameters:N0} parameters, in these groups for start_from.rates"
+        );
+        session.Table(
+            trainability.Groups,
+            ("group", group => group.Name),
+            (
+                "parameters",
+                group => group.Parameters is { } count ? $"{count:N0}" : "depends on the target"
+            ),
+            ("frozen", Frozen)
+        );
+        if (trainability.OmittedGroups > 0)
+            session.Line($"and {trainability.OmittedGroups:N0} smaller groups");
+
+        static string Frozen(ParameterGroup group) =>
+            group.FrozenParameters == 0 ? ""
+            : group.FrozenParameters == group.Parameters ? "all"
+            : $"{group.FrozenParameters:N0}";
+    }
+
     private static string Decision(VersionProposal proposal) =>
         proposal.IsApproved is not { } approved
             ? "pending"

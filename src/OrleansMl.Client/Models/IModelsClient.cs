@@ -31,6 +31,17 @@ public interface IModelsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelsClient.GetTrainabilityAsync"/>
+    /// <remarks>The default body keeps implementations that were written for an earlier release compiling.</remarks>
+    Task<Trainability> GetTrainabilityAsync(
+        string model,
+        string reference = "latest",
+        CancellationToken cancellationToken = default
+    ) =>
+        throw new NotSupportedException(
+            $"{GetType().Name} does not implement {nameof(GetTrainabilityAsync)}."
+        );
+
     /// <inheritdoc cref="ModelsClient.GetHistoryAsync"/>
     Task<ModelHistory> GetHistoryAsync(
         string model,

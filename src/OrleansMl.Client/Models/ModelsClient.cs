@@ -46,6 +46,17 @@ public sealed class ModelsClient : IModelsClient
         CancellationToken cancellationToken = default
     ) => Version(model, reference).GetAsync<ModelVersionSnapshot>(cancellationToken);
 
+    /// <summary>Gets whether a training run can start from a version, and the version's parameter groups.</summary>
+    /// <param name="model">The model.</param>
+    /// <param name="reference">The version, given as a version number, an alias or <c>latest</c>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The version does not exist, or the cluster did not respond.</exception>
+    public Task<Trainability> GetTrainabilityAsync(
+        string model,
+        string reference = "latest",
+        CancellationToken cancellationToken = default
+    ) => Version(model, reference).Add("trainability").GetAsync<Trainability>(cancellationToken);
+
     /// <summary>
     /// Gets the scores of a model's versions, newest first. Every batch of rows appended to the dataset gets its own score, so you can compare
     /// performance on older and newer data.

@@ -26,7 +26,8 @@ internal sealed partial class DynamicBatchRewrite
             "Concat" or "GatherElements" or "ScatterElements" => FollowAlongAxis(node),
             "GridSample" or "Attention" => Join(
                 node,
-                (input, axis) => axis == 0 && (input < 3 || RankOf(node.Input[input]) == 4) ? 0 : -1,
+                (input, axis) =>
+                    axis == 0 && (input < 3 || RankOf(node.Input[input]) == 4) ? 0 : -1,
                 broadcasts: false
             ),
             "CastLike" => _batches[node.Input[0]],
@@ -68,7 +69,8 @@ internal sealed partial class DynamicBatchRewrite
             throw MixesRows(node);
 
         var letters = Spell(operands.Split(',')[input], RankOf(node.Input[input]));
-        return Spell(result, RankOf(node.Output[0])).IndexOf(letters[axis], StringComparison.Ordinal);
+        return Spell(result, RankOf(node.Output[0]))
+            .IndexOf(letters[axis], StringComparison.Ordinal);
 
         // The axes of an ellipsis become digits, counted from the right as in broadcasting.
         static string Spell(string term, int rank)

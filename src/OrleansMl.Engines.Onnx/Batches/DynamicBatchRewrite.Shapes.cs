@@ -114,7 +114,12 @@ internal sealed partial class DynamicBatchRewrite
             // A size of 1 leaves the axis as it is.
             var position = axis - (rank - length);
             if (position >= 0)
-                node.Input[1] = _edits.WithEntry(node.Input[1], length, position, _edits.Constant(1));
+                node.Input[1] = _edits.WithEntry(
+                    node.Input[1],
+                    length,
+                    position,
+                    _edits.Constant(1)
+                );
         }
         return batch with { Axis = axis };
     }
@@ -191,7 +196,12 @@ internal sealed partial class DynamicBatchRewrite
         }
         else
         {
-            Become(node, "Gather", rows, _edits.Node("Gather", [indices, _edits.Constant([0], [])]));
+            Become(
+                node,
+                "Gather",
+                rows,
+                _edits.Node("Gather", [indices, _edits.Constant([0], [])])
+            );
             node.Attribute.Add(NodeAppender.Integer("axis", 1));
         }
         _batches[node.Output[0]] = new BatchAxis(0, 1);

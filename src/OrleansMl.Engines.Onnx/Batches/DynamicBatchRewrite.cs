@@ -40,8 +40,7 @@ internal sealed partial class DynamicBatchRewrite
     }
 
     /// <summary>A tensor of shape [1] that holds the number of rows.</summary>
-    private string Rows =>
-        _rows ??= _edits.Slice(_edits.Node("Shape", [_inputs[0].Name]), 0, 0, 1);
+    private string Rows => _rows ??= _edits.Slice(_edits.Node("Shape", [_inputs[0].Name]), 0, 0, 1);
 
     /// <summary>Edits the model. Initializers, metadata and the nodes that are still needed keep their names.</summary>
     /// <exception cref="InvalidDataException">The batch cannot be followed through the graph. The message is a clause.</exception>

@@ -51,7 +51,9 @@ internal sealed partial class OnnxInferenceEngine
         {
             File.Delete(path);
             var reason =
-                error is InvalidDataException ? error.Message : $"the attempt failed: {error.Message}";
+                error is InvalidDataException
+                    ? error.Message
+                    : $"the attempt failed: {error.Message}";
             var effect =
                 model.Measured?.RowByRow == true ? ", so requests run one row at a time" : "";
             var note =

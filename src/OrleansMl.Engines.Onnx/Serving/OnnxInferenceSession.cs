@@ -47,7 +47,7 @@ internal sealed class OnnxInferenceSession(
         try
         {
             var wanted = outputs.Count == 0 ? _outputs : outputs;
-            return 
+            return
                 _rowsPerRun > 0
                 && inputs is [{ Shape: [var rows, ..] }, ..]
                 && (rows == 0 || rows > _rowsPerRun)
@@ -70,8 +70,10 @@ internal sealed class OnnxInferenceSession(
     }
 
     private static int ReadRowsPerRun(InferenceSession session) =>
-        session.ModelMetadata.CustomMetadataMap.TryGetValue(DynamicBatchRewrite.RowsPerRunKey, out var text)
-        && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var rows)
+        session.ModelMetadata.CustomMetadataMap.TryGetValue(
+            DynamicBatchRewrite.RowsPerRunKey,
+            out var text
+        ) && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var rows)
             ? rows
             : 0;
 

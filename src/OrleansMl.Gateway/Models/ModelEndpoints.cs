@@ -15,6 +15,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Training;
 
 namespace OrleansMl.Gateway.Models;
 
@@ -45,6 +46,9 @@ internal static class ModelEndpoints
         models
             .MapGet("/{model}/versions/{reference}", FindVersionAsync)
             .WithSummary("Show a model version, by number, alias or 'latest'");
+        models
+            .MapGet("/{model}/versions/{reference}/trainability", ReadTrainabilityAsync)
+            .WithSummary("Show whether a version can be fine-tuned, and its parameter groups");
         models
             .MapGet("/{model}/history", ReadHistoryAsync)
             .WithSummary("Show how each version of a model scores on older and newer data")
@@ -196,6 +200,17 @@ internal static class ModelEndpoints
             context.RequestAborted
         );
     }
+
+    private static async Task<Trainability> ReadTrainabilityAsync(
+        string model,
+        string reference,
+        TrainabilityReader reader,
+        HttpContext context
+    ) =>
+        await reader.ReadAsync(
+            await FindVersionAsync(model, reference, context),
+            context.RequestAborted
+        );
 
     private static async Task<ModelSnapshot> MoveAliasAsync(
         string model,

@@ -131,7 +131,7 @@ public sealed class TrainingStarts(
         return ReadPlan(lease.Path) ?? await PlanAgainAsync(version, cancellationToken);
     }
 
-    private static bool IsEnsemble(ModelVersionSnapshot version) =>
+    internal static bool IsEnsemble(ModelVersionSnapshot version) =>
         version.Lineage.Config is { } yaml
         && TrainingConfigParser.TryParse(yaml, out var config, out _)
         && config.Members.Count > 1;

@@ -34,6 +34,7 @@ from .run import Run
 from .screening import Screening
 from .search import Search
 from .task import Task
+from .trainability import Trainability
 from .weights import LoadedWeights
 
 __version__ = VERSION
@@ -111,6 +112,7 @@ __all__ = [
     "Search",
     "Task",
     "TaskFailedError",
+    "Trainability",
     "TrainingWarning",
     "UnavailableError",
     "analyze_labeling",

@@ -4,7 +4,8 @@ import pandas as pd
 
 from . import _metrics, _predictions, _shap
 from ._display import Displayed
-from ._transport import Json, Transport
+from ._transport import Json, Transport, api
+from .trainability import Trainability
 
 
 class ModelVersion(Displayed):
@@ -43,6 +44,10 @@ class ModelVersion(Displayed):
     def metrics(self) -> pd.DataFrame:
         """The metrics that training reported; empty for an imported model."""
         return _metrics.metrics_table(self.raw.get("evaluations", []))
+
+    def trainability(self) -> Trainability:
+        """Returns whether the cluster can fine-tune this version, and its parameter groups."""
+        return Trainability(self._transport.get(api("models", self.name, "versions", self.version, "trainability")))
 
     def predict(self, rows: _predictions.Rows, *, errors: _predictions.OnError = "raise") -> pd.DataFrame:
         """Returns this version's predictions: see `Client.predict`."""

@@ -47,6 +47,8 @@ public sealed class ModelPageTests(ConsoleWorld world, Browser browser)
                     .Locator("tbody")
             )
             .ToContainTextAsync("output");
+        await Expect(tab.Page.Locator("section[aria-labelledby=fine-tuning] tbody"))
+            .ToContainTextAsync("heads");
         await tab
             .Page.GetByRole(AriaRole.Link, new() { Name = "Lineage", Exact = true })
             .ClickAsync();

@@ -139,7 +139,10 @@ public sealed class DynamicBatchProof
         List<ModelProbe> rows = [];
         while (rows.Count < MinRows)
         {
-            if (ModelProbe.TryRun(session, [.. session.Signature.Inputs.Select(create)]) is not { } run)
+            if (
+                ModelProbe.TryRun(session, [.. session.Signature.Inputs.Select(create)])
+                is not { } run
+            )
                 return [];
 
             rows.AddRange(

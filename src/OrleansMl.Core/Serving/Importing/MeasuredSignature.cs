@@ -80,7 +80,10 @@ public static class MeasuredSignature
         )
             return signature;
 
-        return WithDynamicBatch(signature) with { RowByRow = true };
+        return WithDynamicBatch(signature) with
+        {
+            RowByRow = true,
+        };
     }
 
     /// <summary>Opens the first dimension of every input and output.</summary>
@@ -90,7 +93,10 @@ public static class MeasuredSignature
         return signature with
         {
             Inputs = [.. signature.Inputs.Select(Open)],
-            Outputs = [.. signature.Outputs.Select(output => output.AnyRank ? output : Open(output))],
+            Outputs =
+            [
+                .. signature.Outputs.Select(output => output.AnyRank ? output : Open(output)),
+            ],
             RowByRow = false,
         };
 
