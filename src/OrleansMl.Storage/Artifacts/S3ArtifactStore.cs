@@ -51,6 +51,7 @@ internal sealed partial class S3ArtifactStore(
                         {
                             BucketName = options.Bucket,
                             Key = KeyOf(staged.Id),
+                            MD5Digest = await ContentMd5.ComputeAsync(staged.OpenRead(), staged.Bytes, cancellationToken),
                             InputStream = staged.OpenRead(),
                             AutoCloseStream = false,
                             UseChunkEncoding = false,
@@ -225,7 +226,9 @@ internal sealed partial class S3ArtifactStore(
             while (parts.Count * PartBytes < staged.Bytes)
             {
                 var offset = parts.Count * PartBytes;
+                var bytes = Math.Min(PartBytes, staged.Bytes - offset);
                 content.Position = offset;
+                var digest = await ContentMd5.ComputeAsync(content, bytes, cancellationToken);
                 var sent = await s3.UploadPartAsync(
                     new UploadPartRequest
                     {
@@ -233,7 +236,8 @@ internal sealed partial class S3ArtifactStore(
                         Key = key,
                         UploadId = begun.UploadId,
                         PartNumber = parts.Count + 1,
-                        PartSize = Math.Min(PartBytes, staged.Bytes - offset),
+                        PartSize = bytes,
+                        MD5Digest = digest,
                         InputStream = content,
                         UseChunkEncoding = false,
                     },
@@ -312,7 +316,7 @@ internal sealed partial class S3ArtifactStore(
             $"Could not {what} in {Place}: {error.Message} "
                 + (
                     error is AmazonS3Exception { StatusCode: HttpStatusCode.Forbidden }
-                        ? "Check the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, or the IAM role). They must allow s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on the bucket's objects. They must also allow s3:ListBucket on the bucket, or S3 returns 403 for missing objects."
+                        ? "Check the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, or the IAM role). They must allow s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on the bucket's objects. They must also allow s3:ListBucket on the bucket, or S3 returns 403 for missing objects. If the bucket is encrypted with a KMS key, they must allow kms:GenerateDataKey and kms:Decrypt on that key."
                         : "Check the bucket, the credentials (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY) and the endpoint."
                 ),
             error

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Extensions;
@@ -21,6 +22,9 @@ internal sealed class FakeS3 : IAsyncDisposable
     private FakeS3(WebApplication app) => _app = app;
 
     public Uri Address => new(_app.Urls.Single());
+
+    /// <summary>Whether the bucket has Object Lock, so that "PutObject" and "UploadPart" need a checksum.</summary>
+    public bool HasObjectLock { get; set; }
 
     /// <summary>Every request, as method and range.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
@@ -78,10 +82,15 @@ internal sealed class FakeS3 : IAsyncDisposable
         }
         else if (request.Method == "PUT")
         {
-            var body = new MemoryStream();
-            await request.Body.CopyToAsync(body, context.RequestAborted);
-            _objects[request.Path] = body.ToArray();
-            response.Headers.ETag = ETag;
+            await PutAsync(context);
+        }
+        else if (request.Method == "POST")
+        {
+            var result = request.Query.ContainsKey("uploads") ? "Initiate" : "Complete";
+            await response.WriteAsync(
+                $"<{result}MultipartUploadResult><UploadId>1</UploadId></{result}MultipartUploadResult>",
+                context.RequestAborted
+            );
         }
         else if (!_objects.TryGetValue(request.Path, out var content))
         {
@@ -97,6 +106,27 @@ internal sealed class FakeS3 : IAsyncDisposable
             response.Headers.LastModified = "Thu, 01 Jan 2026 00:00:00 GMT";
             await SendAsync(context, content, (int)(range?.From ?? 0), (int?)range?.To);
         }
+    }
+
+    /// <summary>The parts of an upload are expected in order.</summary>
+    private async Task PutAsync(HttpContext context)
+    {
+        var request = context.Request;
+        var body = new MemoryStream();
+        await request.Body.CopyToAsync(body, context.RequestAborted);
+        var content = body.ToArray();
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        hash.AppendData(content);
+        if (HasObjectLock && request.Headers.ContentMD5 != Convert.ToBase64String(hash.GetHashAndReset()))
+        {
+            await RefuseAsync(context, 400, "InvalidRequest", "Content-MD5 is missing or wrong.");
+            return;
+        }
+
+        var isLaterPart = int.TryParse(request.Query["partNumber"], out var part) && part > 1;
+        _objects[request.Path] = isLaterPart ? [.. _objects[request.Path], .. content] : content;
+        context.Response.Headers.ETag = ETag;
     }
 
     /// <summary>As of an object encrypted with a key of KMS, from a server that doesn't say so.</summary>

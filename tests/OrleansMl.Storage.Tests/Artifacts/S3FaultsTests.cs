@@ -37,6 +37,21 @@ public sealed class S3FaultsTests : IAsyncLifetime
         Assert.Equal(Content, await ReadAsync(info.Id));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(300_001)]
+    [InlineData((10 << 20) + 7)]
+    public async Task A_bucket_with_Object_Lock_accepts_single_and_multipart_uploads(int bytes)
+    {
+        _fake.HasObjectLock = true;
+        var content = new byte[bytes];
+        new Random(2).NextBytes(content);
+
+        var info = await _store.PutAsync(new MemoryStream(content), Token);
+
+        Assert.Equal(ArtifactId.Of(content), ArtifactId.Of(await ReadAsync(info.Id)));
+    }
+
     [Fact]
     public async Task A_download_that_stops_in_the_middle_goes_on_from_there()
     {
@@ -137,7 +152,7 @@ public sealed class S3FaultsTests : IAsyncLifetime
 
     private S3ArtifactStore Open(AWSCredentials? credentials)
     {
-        var options = new S3ArtifactOptions { Bucket = "models", Endpoint = _fake.Address };
+        var options = new S3ArtifactOptions { Bucket = "models", Endpoint = _fake.Address, PartMebibytes = 5 };
         return new S3ArtifactStore(
             S3Clients.Create(options, credentials, _time),
             options,

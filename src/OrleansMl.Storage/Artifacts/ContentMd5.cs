@@ -1,0 +1,31 @@
+using System.Buffers;
+using System.Security.Cryptography;
+
+namespace OrleansMl.Storage.Artifacts;
+
+/// <summary>The header <c>Content-MD5</c>. Buckets with Object Lock reject an upload without a checksum, and this is the one that every S3-compatible server knows.</summary>
+internal static class ContentMd5
+{
+    private const int BufferBytes = 1 << 17;
+
+    /// <summary>Returns the header for a stream's next bytes, and restores the stream's position.</summary>
+    public static async Task<string> ComputeAsync(
+        Stream content,
+        long bytes,
+        CancellationToken cancellationToken
+    )
+    {
+        var start = content.Position;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        using var buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
+        for (var left = bytes; left > 0; left -= BufferBytes)
+        {
+            var chunk = buffer.Memory[..(int)Math.Min(left, BufferBytes)];
+            await content.ReadExactlyAsync(chunk, cancellationToken);
+            hash.AppendData(chunk.Span);
+        }
+
+        content.Position = start;
+        return Convert.ToBase64String(hash.GetHashAndReset());
+    }
+}
