@@ -137,7 +137,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             torch.set_num_threads(job.Threads);
 
         var plan = TrainingPlanner.Plan(
-            job.Config,
+            job.ParseConfig(),
             job.Dataset,
             dataDecides: job.DataDecides,
             start: StartWeights.Read(job.Start)

@@ -38,6 +38,10 @@ public sealed record ModelLineage
     [Id(6)]
     public bool DataDecides { get; init; }
 
+    /// <summary>Whether the optimizer defaults for small tables applied to the run. False for runs of release 0.3.0 or earlier.</summary>
+    [Id(95)]
+    public bool UsesSmallTableDefaults { get; init; }
+
     /// <summary>
     /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or
     /// earlier.

@@ -69,6 +69,13 @@ public sealed record TrainingRunSpec
     public bool DataDecides { get; init; }
 
     /// <summary>
+    /// Whether a network on a table of fewer than 1,000 training rows gets the optimizer defaults for small tables. False if release 0.3.0 or
+    /// earlier submitted the run or might resume it.
+    /// </summary>
+    [Id(95)]
+    public bool UsesSmallTableDefaults { get; init; }
+
+    /// <summary>
     /// The caller who submitted the run. Among runs of equal priority, the scheduler favors the submitter who is using the fewest compute slots.
     /// </summary>
     [Id(11)]

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Sharing;
 
 namespace OrleansMl.Core.Training;
@@ -62,6 +63,16 @@ public sealed record AttemptInput
 
     /// <summary>Whether the dataset decides what the configuration leaves open; else it is as release 0.1.0 has it.</summary>
     public bool DataDecides { get; init; } = true;
+
+    /// <summary>Whether a small table gets its own optimizer defaults; false for a run of release 0.3.0 or earlier.</summary>
+    public bool UsesSmallTableDefaults { get; init; } = true;
+
+    /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
+    public TrainingConfig ParseConfig() =>
+        TrainingConfigParser.Parse(Config) with
+        {
+            UsesSmallTableDefaults = UsesSmallTableDefaults,
+        };
 
     /// <summary>Whether to run the diagnostics, if the plan allows them. They never change the model.</summary>
     public bool Diagnoses { get; init; } = true;

@@ -39,7 +39,7 @@ internal sealed class AnalysisContext : IDisposable
         Batcher = new MicroBatcher(openDevice(job.Device));
         _plan = new(ReadPlan);
         _training = new(() =>
-            TrainingPlanner.Plan(job.Config, job.Dataset, dataDecides: job.DataDecides)
+            TrainingPlanner.Plan(job.ParseConfig(), job.Dataset, dataDecides: job.DataDecides)
         );
         _network = new(LoadNetwork);
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Regression;
+using OrleansMl.Core.Training.Architectures.SmallTables;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
@@ -78,7 +79,11 @@ internal static class AutomaticSettings
                 && !StepKeys.Any(config.HasKey)
                 && WorkOf(config, dataset) <= MostSolvedWork
             );
-        return solved ? Solve(config, dataset, newton) : Step(config, dataset);
+        if (solved)
+            return Solve(config, dataset, newton);
+
+        var (stepped, chosen) = Step(config, dataset);
+        return SmallTableDefaults.Apply(stepped, chosen, RowsOf(dataset, "train"));
     }
 
     private static (TrainingConfig, IReadOnlyList<ChosenKey>) WarmStart(

@@ -195,6 +195,9 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether it spells a key in a way that release 0.2.0 would reject.</summary>
     public bool HasNewSpellings { get; init; }
 
+    /// <summary>Whether a small table gets its own optimizer defaults. False for a run that release 0.3.0 or earlier submitted or might resume.</summary>
+    public bool UsesSmallTableDefaults { get; init; } = true;
+
     /// <summary>Whether it spells out <c>accelerator: auto</c>, which release 0.2.0 would reject.</summary>
     public bool HasExplicitAuto =>
         Compute.Accelerator == Accelerators.Auto && HasKey("compute.accelerator");
@@ -270,6 +273,7 @@ public sealed record TrainingConfig : IUsesResources
             KeepCheckpoints = Checkpoints.Keep,
             RequiredLabels = Compute.Labels,
             DataDecides = true,
+            UsesSmallTableDefaults = UsesSmallTableDefaults,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
         };

@@ -45,6 +45,7 @@ public sealed record RunSettings(
         if (!TrainingConfigParser.TryParse(spec.Config, out var written, out _))
             return null;
 
+        written = written with { UsesSmallTableDefaults = spec.UsesSmallTableDefaults };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);
         var config = completed ?? written;
         var explicitKeys = Flatten(written)

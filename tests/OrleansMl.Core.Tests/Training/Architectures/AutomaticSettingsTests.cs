@@ -72,6 +72,37 @@ public sealed class AutomaticSettingsTests
         Assert.Equal(new TrainerConfig(), many);
     }
 
+    [Theory]
+    [InlineData("trainer: { epochs: 10 }")]
+    [InlineData("combiner: { hidden: [8] }\ntrainer: { schedule: { warmup_steps: 5 } }")]
+    public void Small_table_defaults_are_written_out_and_an_earlier_run_keeps_its_plan(string more)
+    {
+        var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
+
+        var current = TrainingPlanner.Plan(config, Data(300)).Trainer;
+        var written = TrainingPlanner.Plan(CompletedConfiguration.Write(config, Data(300)), Data(300));
+        var earlier = TrainingPlanner.Plan(config with { UsesSmallTableDefaults = false }, Data(300)).Trainer;
+
+        Assert.Equal(ScheduleKind.Cosine, current.Schedule.Kind);
+        Assert.Equal(current, written.Trainer);
+        Assert.Equal(new OptimizerConfig { LearningRate = 0.003 }, earlier.Optimizer);
+        Assert.Equal(config.Trainer.Schedule, earlier.Schedule);
+    }
+
+    [Theory]
+    [InlineData("trainer: { optimizer: { learning_rate: 0.02 } }", 300)]
+    [InlineData("trainer: { optimizer: { type: sgd } }", 300)]
+    [InlineData("combiner: { hidden: [8] }", 1_000)]
+    public void Small_table_defaults_leave_other_configurations_alone(string more, int rows)
+    {
+        var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
+
+        Assert.Equal(
+            TrainingPlanner.Plan(config with { UsesSmallTableDefaults = false }, Data(rows)).Trainer,
+            TrainingPlanner.Plan(config, Data(rows)).Trainer
+        );
+    }
+
     [Fact]
     public void Newton_is_refused_for_what_it_can_not_solve()
     {
