@@ -33,6 +33,7 @@ internal static partial class SiloProgram
             var configuration = SiloConfiguration.Load(line, ReadEnvironment());
             if (line.CheckOnly)
                 return Print("The configuration is valid.");
+            NativeEnvironment.OrderCudaDevices();
             if (line.Doctor)
                 return await NodeDoctor.RunAsync(configuration) ? Stopped : Failed;
             // Before anything is written: a start that can't be leaves nothing behind.

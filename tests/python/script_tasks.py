@@ -1,6 +1,8 @@
 """Submits and follows script tasks over HTTP, which costs less than starting oml."""
 
 import secrets
+import select
+import socket
 import textwrap
 import time
 import urllib.parse
@@ -31,6 +33,45 @@ def processes_with(marker):
         except OSError:
             continue
     return found
+
+
+def check_restricted_network(silo, environment, open_environment=None):
+    """Runs two ranks that call the gateway, each other, and this test's own TCP, UDP and abstract Unix sockets."""
+    source = """
+        import socket, urllib.request
+        tcp, udp, unix = int(sys.argv[1]), int(sys.argv[2]), "\\0" + sys.argv[3]
+        socket.socket(type=socket.SOCK_DGRAM).sendto(b"!", ("127.0.0.1", udp))
+        reached = [socket.socket().connect_ex(("127.0.0.1", tcp)) == 0, socket.socket(socket.AF_UNIX).connect_ex(unix) == 0]
+
+        url = os.environ["OML_URL"] + "/api/v1/models"
+        headers = {"Authorization": "Bearer " + os.environ["OML_API_KEY"]} if sys.argv[4] else {}
+        status = urllib.request.urlopen(urllib.request.Request(url, headers=headers)).status
+
+        # Rank 1 exits as soon as the kernel has taken its data.
+        master = os.environ["MASTER_ADDR"], int(os.environ["MASTER_PORT"])
+        if os.environ["RANK"] == "0":
+            print("received", len(socket.create_server(master).accept()[0].makefile("rb").read()))
+        else:
+            while (peer := socket.socket()).connect_ex(master):
+                time.sleep(0.05)
+            peer.sendall(bytes(30_000_000))
+        print("gateway", status, "others", *reached)
+        """
+    name = secrets.token_hex(8)
+    with (
+        socket.create_server(("127.0.0.1", 0)) as tcp,
+        socket.socket(type=socket.SOCK_DGRAM) as udp,
+        socket.create_server(f"\0{name}", family=socket.AF_UNIX),
+    ):
+        udp.bind(("127.0.0.1", 0))
+        arguments = [str(tcp.getsockname()[1]), str(udp.getsockname()[1]), name, "key" if silo.key else ""]
+        for chosen, is_open in [(environment, False), (open_environment, True)][: 2 if open_environment else 1]:
+            task = Task.submit(silo, source, args=arguments, environment=chosen, workers=2)
+
+            task.result()
+            expected = {f"[rank {rank}] gateway 200 others {is_open} {is_open}" for rank in (0, 1)}
+            assert set(task.log().splitlines()) == {"[rank 0] received 30000000", *expected}
+            assert bool(select.select([udp], [], [], 0)[0]) == is_open
 
 
 class Task:

@@ -7,17 +7,25 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 from pathlib import Path
 
 import pytest
-from script_tasks import Task, until
+from script_tasks import Task, check_restricted_network, until
 from silos import ROOT
 
 pytestmark = pytest.mark.skipif(
     not all(map(importlib.util.find_spec, ["torch", "mlflow", "onnx"])) or not Path("/usr/lib/postgresql").exists(),
     reason="needs PyTorch, MLflow, ONNX and PostgreSQL",
 )
+
+CAN_TUNNEL = shutil.which("bwrap") and os.access("/dev/net/tun", os.W_OK)
+RESTRICTED = {
+    "Code:Environments:closed:Launcher": "Bubblewrap",
+    "Code:Environments:closed:Python": sys.executable,
+    "Code:Environments:closed:Network": "Restricted",
+}
 
 
 @pytest.fixture
@@ -42,6 +50,7 @@ def test_a_ddp_script_survives_the_loss_of_either_silo_and_its_model_is_served(d
             "Storage:Database:Provider": "PostgreSql",
             "Storage:Database:ConnectionString": database,
             "Storage:Artifacts:Kind": "PostgreSql",
+            **(RESTRICTED if CAN_TUNNEL else {}),
             # Tolerates a crowded test machine.
             "Membership:ProbeTimeoutSeconds": "5",
         }
@@ -53,6 +62,9 @@ def test_a_ddp_script_survives_the_loss_of_either_silo_and_its_model_is_served(d
         silos[name] = start(name, silos[name].data)
 
     silos = {name: start(name) for name in ("one", "two")}
+
+    if CAN_TUNNEL:
+        check_restricted_network(silos["one"], "closed")
 
     # Rank 0's silo dies.
     task = Task(

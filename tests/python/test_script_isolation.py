@@ -6,22 +6,28 @@ import os
 import secrets
 import shutil
 import signal
+import subprocess
 import sys
 import urllib.error
 import urllib.request
 
 import pytest
-from script_tasks import Task, document, processes_with, until
+from script_tasks import Task, check_restricted_network, document, processes_with, until
 from silos import ROOT, Silo
 
 pytestmark = pytest.mark.skipif(not shutil.which("bwrap"), reason="needs bubblewrap")
 
 # Stands in for docker and podman: records its arguments, and runs the entry point without a container.
+# It cannot start a script that has the argument "outage" on the first attempt.
 FAKE_ENGINE = f"""#!{sys.executable}
 import json, os, sys
 with open(sys.argv[0] + ".calls", "a") as calls:
     print(json.dumps(sys.argv[1:]), file=calls)
+if sys.argv[-1] == "outage" and os.environ["OML_ATTEMPT"] == "1":
+    print("docker: Cannot connect to the Docker daemon.", "See 'docker run --help'.", sep="\\n")
+    sys.exit(125)
 if sys.argv[1] == "run":
+    os.chdir(sys.argv[sys.argv.index("--workdir") + 1])
     os.execv(sys.executable, [sys.executable, *sys.argv[sys.argv.index("--entrypoint") + 3 :]])
 """
 
@@ -46,6 +52,9 @@ def local(folder):
         "Code:MaxLogBytes": "10000",
         "Code:Environments:box:Launcher": "Bubblewrap",
         "Code:Environments:box:Python": sys.executable,
+        "Code:Environments:closed:Launcher": "Bubblewrap",
+        "Code:Environments:closed:Python": sys.executable,
+        "Code:Environments:closed:Network": "Restricted",
         # The data folder and the other tasks stay hidden even inside a mounted folder.
         "Code:Environments:box:Mounts": str(folder),
         **{f"Code:Environments:{engine}:Launcher": engine for engine in ("docker", "podman")},
@@ -155,11 +164,56 @@ def test_a_container_gets_limits_and_only_its_own_folders_and_is_removed(local, 
     calls = folder / f"{engine}.calls"
     until(lambda: calls.read_text().count("\n") == 2, "the container's removal")
     run, removal = map(json.loads, calls.read_text().splitlines())
-    assert removal == ["rm", "--force", run[run.index("--name") + 1]]
+    assert removal == ["rm", "--force", "--volumes", run[run.index("--name") + 1]]
     assert run[-5:] == ["--entrypoint", "python3", "example/python:3", "main.py", "$(id)"]
     assert run[run.index("--memory") + 1] == str(1 << 30)
-    assert all(run[i + 1].startswith(str(folder / "work")) for i, word in enumerate(run) if word == "--volume")
+    volumes = [run[i + 1] for i, word in enumerate(run) if word == "--volume"]
+    assert all(volume.startswith(str(folder / "work")) and volume.endswith((":z", ":ro,z")) for volume in volumes)
+    assert run[run.index("--oom-score-adj") + 1] == "1000"
+    assert engine == "podman" or int(run[run.index("--cpu-shares") + 1]) < 1024
     assert "omltask_" not in str(run)
+
+
+def test_a_failure_of_the_container_engine_is_retried_and_not_blamed_on_the_script(local):
+    task = Task.submit(local, "pass", args=["outage"], environment="docker")
+
+    task.result()
+    error = task.get()["attempts"][0]["error"]
+    assert "container engine (Docker)" in error
+    assert "Cannot connect to the Docker daemon" in error
+    assert "main.py" not in error
+
+
+def test_workers_get_the_silos_interface_and_the_gpu_order_of_nvidia_smi(local):
+    names = ("GLOO_SOCKET_IFNAME", "NCCL_SOCKET_IFNAME", "CUDA_DEVICE_ORDER")
+    task = Task.submit(local, f"print(*map(os.environ.get, {names}))", workers=1)
+
+    task.result()
+    assert task.log() == "lo lo PCI_BUS_ID\n"
+
+
+def test_a_restricted_sandbox_reaches_only_the_gateway_and_its_own_ranks(local):
+    check_restricted_network(local, "closed", open_environment="box")
+
+
+@pytest.mark.parametrize(("launcher", "network", "expected"), [("None", "Host", "warning"), ("Bubblewrap", "Restricted", "ok")])
+def test_the_doctor_recommends_a_restricted_network_on_a_cluster_with_keys(local, folder, launcher, network, expected):
+    settings = [f"--Security:ApiKeys=root:{'0' * 64}", "--Code:Enabled=true", "--roles=gateway,serve"]
+    settings += [f"--Code:Launcher={launcher}", f"--Code:Environments:default:Network={network}"]
+
+    report = local.oml("doctor", "--data", folder / "unused", "--", *settings).stdout
+
+    assert f"{expected:7} code network" in report
+
+
+def test_a_restricted_network_without_a_sandbox_is_rejected():
+    silo = ROOT / "src/OrleansMl.Silo/bin/Release/net10.0/OrleansMl.Silo"
+    arguments = [silo, "--check", "--Code:Environments:default:Network=Restricted"]
+
+    done = subprocess.run(arguments, capture_output=True, text=True, check=False)
+
+    assert done.returncode == 2
+    assert "Restricted needs the launcher Bubblewrap, Podman or Docker" in done.stderr
 
 
 @pytest.mark.parametrize("path", ["/api/v1/work/script", "/api/v1/code?name=a.py"])

@@ -88,9 +88,7 @@ internal static class DoctorCommand
             () =>
             {
                 foreach (var check in checks)
-                    session.Line(
-                        $"{(check.Passed ? "ok" : "FAILED"), -7} {check.Name, -15} {check.Detail}"
-                    );
+                    session.Line($"{StatusOf(check), -7} {check.Name, -15} {check.Detail}");
                 session.Line(
                     failed == 0
                         ? $"All {checks.Length} checks passed."
@@ -101,10 +99,19 @@ internal static class DoctorCommand
         return failed == 0 ? ExitCodes.Done : ExitCodes.Failed;
     }
 
+    private static string StatusOf(Check check) =>
+        check switch
+        {
+            { Passed: false } => "FAILED",
+            { IsWarning: true } => "warning",
+            _ => "ok",
+        };
+
     private sealed record Check(
         string Name,
         bool Passed,
         string Detail,
-        double? ExamplesPerSecond = null
+        double? ExamplesPerSecond = null,
+        bool? IsWarning = null
     );
 }

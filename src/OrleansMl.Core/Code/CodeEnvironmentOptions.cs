@@ -17,6 +17,12 @@ public sealed class CodeEnvironmentOptions
     /// <summary>How code in this environment is isolated. Default: <c>Code:Launcher</c>.</summary>
     public CodeLauncher? Launcher { get; set; }
 
+    /// <summary>
+    /// What the code can connect to: <c>Host</c> (everything that the machine can reach) or <c>Restricted</c> (only the gateway and the task's own
+    /// workers). <c>Restricted</c> needs a sandbox or container with Python. Default <c>Host</c>.
+    /// </summary>
+    public CodeNetwork Network { get; set; }
+
     /// <summary>Absolute paths of additional files and folders that code in a sandbox or container may read. Default: none.</summary>
     public IReadOnlyList<string> Mounts { get; set; } = [];
 

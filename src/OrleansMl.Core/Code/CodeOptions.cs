@@ -25,7 +25,8 @@ public sealed class CodeOptions
 
     /// <summary>
     /// The directory where scripts and notebooks run. Each attempt gets its own subfolder. The directory must be outside the
-    /// silo's data folder. Default: the system's temporary directory.
+    /// silo's data folder. Default: the cache directory of the silo's systemd service (<c>/var/cache/orleansml</c> with the Debian
+    /// package), or else the system's temporary directory.
     /// </summary>
     public string? WorkDirectory { get; set; }
 

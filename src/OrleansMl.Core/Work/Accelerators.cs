@@ -12,11 +12,18 @@ public static class Accelerators
     /// <summary>A free GPU slot if there is one, otherwise a CPU slot. Release 0.2.0 does not know this value.</summary>
     public const string Auto = "auto";
 
+    /// <summary>The environment variable that determines how CUDA numbers GPUs.</summary>
+    public const string CudaOrderVariable = "CUDA_DEVICE_ORDER";
+
     /// <summary>The kind of the slots in which search trials use a silo's spare cores.</summary>
     internal const string SpareCores = "trial";
 
     /// <summary>The accelerators of compute slots, in order of preference.</summary>
     public static IReadOnlyList<string> All { get; } = [Cuda, Cpu];
+
+    /// <summary>Returns the configured order, or else that of <c>nvidia-smi</c> and the container engines. CUDA's own default puts the fastest GPU first.</summary>
+    public static string CudaOrder(string? configured) =>
+        string.IsNullOrEmpty(configured) ? "PCI_BUS_ID" : configured;
 
     /// <summary>Returns the accelerator of a slot or device: <c>cuda</c> for <c>silo-1/cuda:0</c>. A task kind's own slot gives that kind.</summary>
     public static string OfSlot(string slot)

@@ -46,7 +46,7 @@ internal sealed class CodeAttempt(
 
         var result = new CodeResult
         {
-            ExitCode = exit.ExitCode,
+            ExitCode = exit.IsLauncherFailure ? null : exit.ExitCode,
             Runs = await runs.CloseAsync(launch, StatusOf(exit)),
             Datasets = launch.Datasets,
             Environment = node.Session.Environment.Describe(),
@@ -243,7 +243,7 @@ internal sealed class CodeAttempt(
         exit switch
         {
             { IsSuccess: true } => null,
-            { ExitCode: > 0, Signal: null, Loss: null } => TrackedRunStatus.Failed,
+            { ExitCode: > 0, Signal: null, Loss: null, IsLauncherFailure: false } => TrackedRunStatus.Failed,
             _ => TrackedRunStatus.Killed,
         };
 
@@ -260,6 +260,9 @@ internal sealed class CodeAttempt(
             return $"{subject} was killed by signal {signal} (exit code {exit.ExitCode}).";
 
         var last = Log.FindLastLine(isGroup ? CodeNode.PrefixOf(exit.Rank) : "");
-        return $"{subject} exited with code {exit.ExitCode}.{(last is null ? "" : $" Last output: {last}")}";
+        var output = last is null ? "" : $" Last output: {last}";
+        return exit.IsLauncherFailure
+            ? $"The container engine ({node.Session.Environment.Launcher}) on silo {CodeLaunch.SiloOf(launch.Slots[exit.Rank])} failed with exit code {exit.ExitCode}.{output}"
+            : $"{subject} exited with code {exit.ExitCode}.{output}";
     }
 }

@@ -38,6 +38,8 @@ public sealed class CodeEnvironments(CodeOptions options)
                 yield return $"Code:Launcher: {launcher} needs the program '{program}', which is not on the PATH. Install it.";
             if (IsContainer(launcher) == string.IsNullOrEmpty(environment.Image))
                 yield return $"{key}:Image: expected {(IsContainer(launcher) ? "an image" : "no image")} with the launcher {launcher}, got '{environment.Image}'.";
+            if (IsNetworkRestricted(name) && launcher is CodeLauncher.None)
+                yield return $"{key}:Network: Restricted needs the launcher Bubblewrap, Podman or Docker, got None.";
             foreach (
                 var mount in environment.Mounts.Where(path =>
                     !Path.IsPathRooted(path) || !Path.Exists(path)
@@ -53,6 +55,9 @@ public sealed class CodeEnvironments(CodeOptions options)
                 yield return $"{key}:Dotnet: expected the dotnet program, but '{dotnet}' was not found.";
         }
     }
+
+    /// <summary>Returns whether code in an environment reaches only the gateway and its own workers.</summary>
+    public bool IsNetworkRestricted(string name) => OptionsOf(name).Network is not CodeNetwork.Host;
 
     /// <summary>Locates an environment's programs on its first use.</summary>
     internal async Task<CodeEnvironment> GetAsync(string name, CancellationToken cancellationToken)

@@ -24,6 +24,10 @@ internal sealed record CodeExit
     [Id(3)]
     public string? Loss { get; init; }
 
+    /// <summary>Whether the container engine or the restricted network failed, which is no fault of the code.</summary>
+    [Id(4)]
+    public bool IsLauncherFailure { get; init; }
+
     /// <summary>The signal that killed the worker, if any.</summary>
     public int? Signal =>
         ExitCode is > SignalBase and <= SignalBase + LastSignal ? ExitCode - SignalBase : null;
@@ -35,7 +39,7 @@ internal sealed record CodeExit
         exits.MinBy(exit =>
             exit switch
             {
-                { Loss: not null } => 0,
+                { Loss: not null } or { IsLauncherFailure: true } => 0,
                 { Problem: not null } => 1,
                 { Signal: not null } => 2,
                 { ExitCode: > 0 } => 3,

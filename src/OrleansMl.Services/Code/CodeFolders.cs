@@ -51,8 +51,14 @@ public sealed class CodeFolders
 
     internal string Home => Path.Combine(Root, "home");
 
-    /// <summary>A sandbox's <c>/dev/shm</c>. As a folder, it counts towards the disk limit; a memory file system would escape all limits.</summary>
+    /// <summary>The <c>/dev/shm</c> that a silo's sandboxed workers share. As a folder, it counts towards the disk limit; a memory file system would escape all limits.</summary>
     internal string SharedMemory => Path.Combine(Root, "shm");
+
+    /// <summary>The files and sockets of a restricted network, which the code cannot see.</summary>
+    internal string Network => Path.Combine(Root, "net");
+
+    /// <summary>The code's <c>/etc/hosts</c> in a restricted network.</summary>
+    internal string HostsFile => Path.Combine(Root, "hosts");
 
     internal IEnumerable<string> Writable => [Code, Outputs, Checkpoint, Temp, Home, SharedMemory];
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Work;
 
 namespace OrleansMl.Services.Code;
@@ -44,6 +45,10 @@ internal sealed record CodeLaunch
     public string? MasterAddress { get; init; }
 
     public int MasterPort { get; init; }
+
+    /// <summary>Whether the environment has a restricted network on the silo of rank 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNetworkRestricted { get; init; }
 
     /// <summary>Returns the name of a slot's silo.</summary>
     public static string SiloOf(string slot) => slot[..slot.IndexOf('/', StringComparison.Ordinal)];

@@ -21,9 +21,12 @@ internal sealed record CodeLimits(TimeSpan Time, long MemoryBytes, int Processes
         if (processes.Sum(process => process.ResidentBytes) <= MemoryBytes)
             return null;
         return ProcessTree.MeasureMemory(processes) is var used && used > MemoryBytes
-            ? $"The code exceeded its memory limit of {ByteSize.Format(MemoryBytes)} and was killed; it used {ByteSize.Format(used)}. Raise 'memory'. Its maximum is set by the silo option Code:MaxMemoryBytes."
+            ? DescribeMemoryKill($"; it used {ByteSize.Format(used)}")
             : null;
     }
+
+    public string DescribeMemoryKill(string detail) =>
+        $"The code exceeded its memory limit of {ByteSize.Format(MemoryBytes)} and was killed{detail}. Raise 'memory'. Its maximum is set by the silo option Code:MaxMemoryBytes.";
 
     public string? CheckDisk(CodeFolders folders)
     {

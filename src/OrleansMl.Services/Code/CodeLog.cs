@@ -114,6 +114,7 @@ public sealed class CodeLog(int maxBytes)
             .LastOrDefault(line =>
                 line.StartsWith(prefix, StringComparison.Ordinal)
                 && !line.StartsWith("[oml]", StringComparison.Ordinal)
+                && Processes.ContainerEngine.IsMessage(line[prefix.Length..])
             );
         return line?[prefix.Length..Math.Min(line.Length, MaxLineLength)];
     }

@@ -2,6 +2,7 @@ using System.Text;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Code.Network;
 using OrleansMl.Services.Code.Processes;
 
 namespace OrleansMl.Services.Code;
@@ -29,6 +30,9 @@ internal sealed class CodeNode(
     public CodeSession Session => session;
 
     public required FolderStore Files { get; init; }
+
+    /// <summary>The workers' network, which this object disposes; null if they use the machine's.</summary>
+    public RestrictedNetwork? Network { get; init; }
 
     /// <summary>Whether every worker exited with code 0. After any other exit, a file may be incomplete.</summary>
     public bool HasExitedCleanly { get; private set; }
@@ -58,7 +62,9 @@ internal sealed class CodeNode(
                     .. _workers,
                     (rank, new SupervisedProcess(command, output => CopyAsync(output, rank))),
                 ];
-            exit = await WatchAsync(stop);
+            exit = await ExplainAsync(await WatchAsync(stop));
+            if (exit.IsSuccess && Network is not null)
+                await Network.DrainAsync();
         }
         finally
         {
@@ -113,6 +119,7 @@ internal sealed class CodeNode(
     {
         foreach (var worker in _workers)
             worker.Process.Dispose();
+        Network?.Dispose();
         workspace.Delete(session.Folders.Root);
     }
 
@@ -158,7 +165,9 @@ internal sealed class CodeNode(
                 return new CodeExit { ExitCode = 0 };
 
             var timeout = limits.CheckTime(time.GetElapsedTime(startedAt));
-            var failure = FindFailure();
+            var failure = Network?.Failure is { } broken
+                ? new CodeExit { Problem = broken, IsLauncherFailure = true }
+                : FindFailure();
             if (failure is not null || timeout is not null || stop.IsCancellationRequested)
             {
                 await TerminateAsync();
@@ -168,6 +177,22 @@ internal sealed class CodeNode(
             if (CheckResources(check % ChecksPerDiskCheck == 0) is { } problem)
                 return new CodeExit { Problem = problem };
         }
+    }
+
+    /// <summary>Distinguishes a failure of the container engine, and a kill by the container's memory limit, from the code's own failure.</summary>
+    private async Task<CodeExit> ExplainAsync(CodeExit exit)
+    {
+        if (exit.ExitCode is not (> 0 and var code) || commands[exit.Rank].Container is null)
+            return exit;
+
+        var (hasEngineFailed, isOutOfMemory) = await ContainerEngine.InspectAsync(
+            commands[exit.Rank],
+            code,
+            time
+        );
+        return isOutOfMemory
+            ? new CodeExit { Problem = limits.DescribeMemoryKill(" by the kernel") }
+            : exit with { IsLauncherFailure = hasEngineFailed };
     }
 
     private string? CheckResources(bool includeDisk)

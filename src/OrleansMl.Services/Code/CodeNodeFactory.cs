@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
+using OrleansMl.Services.Code.Network;
 
 namespace OrleansMl.Services.Code;
 
@@ -31,7 +32,13 @@ internal sealed class CodeNodeFactory(
 
         var limits = GetLimits(launch);
         var environment = await environments.GetAsync(launch.Environment, cancellationToken);
+        if (launch.IsNetworkRestricted != environments.IsNetworkRestricted(launch.Environment))
+            throw new InvalidInputException(
+                $"Code:Environments:{launch.Environment}:Network: expected the same value on all silos of a task, but silos {launch.GetSilos()[0]} and {silo.Name} differ."
+            );
+
         var session = new CodeSession(environment, workspace.Create(), log);
+        var network = launch.IsNetworkRestricted ? new RestrictedNetwork(session, time) : null;
         try
         {
             await inputs.CopyAsync(launch, session.Folders, cancellationToken);
@@ -45,6 +52,10 @@ internal sealed class CodeNodeFactory(
                 limits.MemoryBytes,
                 limits.Processes
             );
+            if (network is not null)
+                await network
+                    .StartAsync(launch, silo.Name, new Uri(url), launcher, cancellationToken);
+
             var commands = launch
                 .GetRanks(silo.Name)
                 .ToDictionary(
@@ -52,16 +63,19 @@ internal sealed class CodeNodeFactory(
                     rank =>
                         launcher.Wrap(
                             command,
-                            CodeVariables.Create(launch, rank, session, silo, url)
+                            CodeVariables.Create(launch, rank, session, silo, url),
+                            network?.Holder
                         )
                 );
             return new CodeNode(session, commands, launch.Slots.Count > 1, limits, workspace, time)
             {
                 Files = new FolderStore(session, store, options.MaxFiles),
+                Network = network,
             };
         }
         catch
         {
+            network?.Dispose();
             workspace.Delete(session.Folders.Root);
             throw;
         }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Tracking;
@@ -64,6 +65,13 @@ public sealed class CodeRunner(
             stop.ThrowIfCancellationRequested();
             if (exit.Loss is not null)
                 throw new AttemptLostException(failure);
+            if (exit.IsLauncherFailure)
+            {
+                // A daemon that is restarting would otherwise use up all attempts at once.
+                if (work.Start.FailedAttempts < Restarts)
+                    await Task.Delay(TimeSpan.FromSeconds(1 << work.Start.FailedAttempts), time, stop);
+                throw new UnavailableException(failure);
+            }
 
             var isWorkerKilled = launch.Slots.Count > 1 && exit.Signal is not null;
             var retries = Math.Max(work.Document.Retries, isWorkerKilled ? Restarts : 0);
@@ -121,6 +129,9 @@ public sealed class CodeRunner(
             Memory = document.Memory,
             MasterAddress = isGroup ? silo.Address.ToString() : null,
             MasterPort = isGroup ? FindFreePort() : 0,
+            IsNetworkRestricted = services
+                .GetRequiredService<CodeEnvironments>()
+                .IsNetworkRestricted(document.Environment),
         };
     }
 

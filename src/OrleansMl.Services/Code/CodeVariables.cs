@@ -1,6 +1,6 @@
-using System.Net;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Code.Network;
 
 namespace OrleansMl.Services.Code;
 
@@ -9,6 +9,9 @@ internal static class CodeVariables
 {
     // Linux limits each variable and argument to 128 KiB.
     private const int MaxParametersLength = 100_000;
+
+    private const string GlooInterface = "GLOO_SOCKET_IFNAME";
+    private const string NcclInterface = "NCCL_SOCKET_IFNAME";
 
     public static Dictionary<string, string> Create(
         CodeLaunch launch,
@@ -34,9 +37,9 @@ internal static class CodeVariables
             ["GIT_PYTHON_REFRESH"] = "quiet",
         };
 
-        // Gloo otherwise listens on the address of the host name, which may not resolve.
-        if (launch.MasterAddress is not null && IPAddress.IsLoopback(silo.Address))
-            variables["GLOO_SOCKET_IFNAME"] = "lo";
+        var network = RankNetwork.Of(launch, silo.Address);
+        if (network is not null)
+            AddInterfaceVariables(variables, network);
         foreach (var (name, value) in session.Environment.Variables)
             variables[name] = value;
 
@@ -51,6 +54,9 @@ internal static class CodeVariables
         variables["OML_CHECKPOINT_DIR"] = folders.Checkpoint;
         variables["OML_RESULTS_FILE"] = folders.ResultsFile;
         variables["CUDA_VISIBLE_DEVICES"] = string.Join(',', GetGpus(launch, silo.Name));
+        variables[Accelerators.CudaOrderVariable] = Accelerators.CudaOrder(
+            Environment.GetEnvironmentVariable(Accelerators.CudaOrderVariable)
+        );
         if (launch.Parameters.Length <= MaxParametersLength)
             variables["OML_PARAMETERS"] = launch.Parameters;
         else
@@ -58,9 +64,30 @@ internal static class CodeVariables
                 $"OML_PARAMETERS is not set, because the parameters exceed {MaxParametersLength:#,0} characters of JSON."
             );
 
-        if (launch.MasterAddress is not null)
-            AddTorchrunVariables(variables, launch, rank, silo.Name);
+        if (network is null)
+            return variables;
+
+        // The environment's variables name the machine's interfaces, which a restricted network lacks.
+        if (launch.IsNetworkRestricted)
+            AddInterfaceVariables(variables, network);
+        if (!variables.ContainsKey(GlooInterface))
+            session.Log.Note(
+                $"{GlooInterface} and {NcclInterface} are not set, because no network interface has the silo's address {silo.Address}."
+            );
+        variables["MASTER_ADDR"] = network.MasterAddress;
+        AddTorchrunVariables(variables, launch, rank, silo.Name);
         return variables;
+    }
+
+    /// <summary>Selects the workers' interface. Gloo would use the address of the host name, often 127.0.1.1, and NCCL the first interface that it finds.</summary>
+    public static void AddInterfaceVariables(Dictionary<string, string> variables, RankNetwork network)
+    {
+        if (network.Interface is not { } name)
+            return;
+
+        // NCCL matches a name as a prefix unless it begins with "=".
+        variables[GlooInterface] = name;
+        variables[NcclInterface] = network.IsPrefix ? $"={name}" : name;
     }
 
     /// <summary>Lists the GPUs of the attempt's slots on a silo. All its workers there see all of them, because scripts select theirs by <c>LOCAL_RANK</c>.</summary>
@@ -104,7 +131,6 @@ internal static class CodeVariables
         variables["LOCAL_WORLD_SIZE"] = $"{localRanks.Count}";
         variables["GROUP_RANK"] = variables["NODE_RANK"] = $"{silos.IndexOf(silo)}";
         variables["GROUP_WORLD_SIZE"] = $"{silos.Count}";
-        variables["MASTER_ADDR"] = launch.MasterAddress!;
         variables["MASTER_PORT"] = $"{launch.MasterPort}";
         variables["TORCHELASTIC_RUN_ID"] = launch.Task;
         variables["TORCHELASTIC_RESTART_COUNT"] = $"{launch.Attempt - 1}";

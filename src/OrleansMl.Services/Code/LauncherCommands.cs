@@ -24,36 +24,43 @@ internal sealed class LauncherCommands(
             .Select(name => $"/etc/{name}"),
     ];
 
-    // What a container engine's client needs to find its daemon, storage and registry credentials.
-    private static readonly string[] EngineVariables =
-    [
-        "PATH",
-        "HOME",
-        "TMPDIR",
-        "XDG_RUNTIME_DIR",
-        "DOCKER_HOST",
-        "DOCKER_CONFIG",
-        "CONTAINER_HOST",
-    ];
+    private readonly ContainerCommands _containers = new(
+        session,
+        gpus,
+        memoryBytes,
+        maxProcesses * ThreadsPerProcess
+    );
 
     private CodeEnvironment Environment => session.Environment;
 
     private CodeFolders Folders => session.Folders;
 
+    /// <summary>Wraps a worker's command. With a <paramref name="networkHolder"/>, the worker joins its network instead of the machine's.</summary>
     public ProcessCommand Wrap(
         IReadOnlyList<string> command,
-        Dictionary<string, string> variables
+        Dictionary<string, string> variables,
+        string? networkHolder
     ) =>
         Environment.Launcher switch
         {
             CodeLauncher.None => new ProcessCommand(command, variables, Folders.Code),
             CodeLauncher.Bubblewrap => new ProcessCommand(
-                [.. Bubblewrap(), "--", .. LimitThreads(), .. command],
+                [.. Bubblewrap(networkHolder), "--", .. LimitThreads(), .. command],
                 variables,
                 Folders.Code
             ),
-            _ => InContainer(command, variables),
+            _ => _containers.Worker(command, variables, networkHolder),
         };
+
+    /// <summary>Wraps the silo's own program so that it runs in a new network namespace, which it may configure.</summary>
+    public ProcessCommand HoldNetwork(IReadOnlyList<string> command, bool needsTunnel) =>
+        CodeEnvironments.IsContainer(Environment.Launcher)
+            ? _containers.NetworkHolder(command, needsTunnel)
+            : new ProcessCommand(
+                ["/usr/bin/unshare", "--map-root-user", "--net", .. command],
+                Environment.Variables,
+                Folders.Network
+            );
 
     // Stops a fork bomb between two of the silo's checks. The kernel counts this limit per sandbox, and does not apply it to root.
     private string[] LimitThreads() =>
@@ -64,10 +71,18 @@ internal sealed class LauncherCommands(
             "sh",
         ];
 
-    private List<string> Bubblewrap()
+    private List<string> Bubblewrap(string? networkHolder)
     {
         // The network is shared, because the code calls the cluster and its other workers.
         List<string> line = [Environment.LauncherPath!, "--unshare-all", "--share-net"];
+        if (networkHolder is not null)
+        {
+            // The silo's user is root in the holder's user namespace, so the sandbox maps it back.
+            var (user, group) = ProcessTree.ReadOwnUser();
+            line.InsertRange(0, ["/usr/bin/nsenter", "--target", networkHolder, "--user", "--net", "--preserve-credentials"]);
+            line.AddRange(["--unshare-user", "--uid", $"{user}", "--gid", $"{group}"]);
+        }
+
         line.AddRange(["--die-with-parent", "--new-session", "--cap-drop", "ALL"]);
         line.AddRange(["--proc", "/proc", "--dev", "/dev"]);
         line.AddRange(["--bind", Folders.SharedMemory, "/dev/shm", "--bind", Folders.Temp, "/tmp"]);
@@ -93,66 +108,13 @@ internal sealed class LauncherCommands(
                 line.AddRange(["--ro-bind", "/dev/null", path]);
         }
 
+        if (networkHolder is not null)
+            line.AddRange(["--ro-bind", Folders.HostsFile, "/etc/hosts"]);
         foreach (var folder in Folders.Writable)
             line.AddRange(["--bind", folder, folder]);
         line.AddRange(["--ro-bind", Folders.Data, Folders.Data]);
         line.AddRange(["--remount-ro", "/dev", "--remount-ro", "/", "--chdir", Folders.Code]);
         return line;
-    }
-
-    private ProcessCommand InContainer(
-        IReadOnlyList<string> command,
-        Dictionary<string, string> variables
-    )
-    {
-        var name = $"oml-{Guid.NewGuid():N}";
-        List<string> line = [Environment.LauncherPath!, "run", "--rm", "--init", "--name", name];
-        line.AddRange([
-            "--network",
-            "host",
-            "--cap-drop",
-            "ALL",
-            "--security-opt",
-            "no-new-privileges",
-        ]);
-        line.AddRange(["--memory", $"{memoryBytes}", "--shm-size", $"{memoryBytes}"]);
-        line.AddRange(["--pids-limit", $"{maxProcesses * ThreadsPerProcess}"]);
-
-        // The code runs as the silo's user, so that the silo can read and delete its files.
-        var isPodman = Environment.Launcher is CodeLauncher.Podman;
-        line.AddRange(isPodman ? ["--userns", "keep-id"] : ["--user", ProcessTree.ReadOwnUser()]);
-
-        if (gpus.Count > 0)
-        {
-            line.AddRange(
-                isPodman
-                    ? gpus.SelectMany(gpu => new[] { "--device", $"nvidia.com/gpu={gpu}" })
-                    : ["--gpus", $"\"device={string.Join(',', gpus)}\""]
-            );
-            variables["CUDA_VISIBLE_DEVICES"] = string.Join(',', Enumerable.Range(0, gpus.Count));
-        }
-
-        foreach (var folder in Folders.Writable)
-            line.AddRange(["--volume", $"{folder}:{folder}"]);
-        foreach (var path in Environment.Mounts.Append(Folders.Data))
-            line.AddRange(["--volume", $"{path}:{path}:ro"]);
-
-        // Most values are passed by name, which keeps the token out of the process list.
-        foreach (var (variable, value) in variables)
-            line.AddRange([
-                "--env",
-                EngineVariables.Contains(variable) ? $"{variable}={value}" : variable,
-            ]);
-        line.AddRange(["--env", ProcessTree.TagVariable, "--workdir", Folders.Code]);
-        line.AddRange(["--entrypoint", command[0], Environment.Image!, .. command.Skip(1)]);
-
-        foreach (var variable in EngineVariables)
-        {
-            variables.Remove(variable);
-            if (System.Environment.GetEnvironmentVariable(variable) is { } value)
-                variables[variable] = value;
-        }
-        return new ProcessCommand(line, variables, Folders.Code) { Container = name };
     }
 
     private static bool IsWithin(string path, string folder) =>

@@ -8,4 +8,7 @@ internal sealed record DoctorCheck(string Name, bool Passed, string Detail)
 {
     /// <summary>A slot's training speed.</summary>
     public double? ExamplesPerSecond { get; init; }
+
+    /// <summary>Whether the check passed but recommends a change.</summary>
+    public bool? IsWarning { get; init; }
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Onnx.Serving;
+using OrleansMl.Services.Code;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Storage;
 
@@ -60,7 +61,7 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var training = configuration.Silo.Roles.Contains(SiloRoles.Train)
             ? await CheckTrainingAsync(cancellationToken)
             : [];
-        return [.. await basics, .. training];
+        return [.. await basics, .. training, .. CheckCodeNetwork()];
 
         Task<DoctorCheck> Check(string name, Func<CancellationToken, Task<string>> check) =>
             GuardAsync(
@@ -69,6 +70,26 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
                 StorageTimeout,
                 cancellationToken
             );
+    }
+
+    /// <summary>Recommends a restricted network if the cluster has keys. Without keys, code is an administrator anyway.</summary>
+    private List<DoctorCheck> CheckCodeNetwork()
+    {
+        const string Name = "code network";
+        if (!configuration.RunsCode || !configuration.Security.IsConfigured())
+            return [];
+
+        var environments = new CodeEnvironments(configuration.Code);
+        var settings = environments
+            .Names.Where(name => !environments.IsNetworkRestricted(name))
+            .Select(name => $"Code:Environments:{name}:Network")
+            .ToList();
+        if (settings.Count == 0)
+            return [new DoctorCheck(Name, true, "code reaches only the gateway and its own workers")];
+
+        var advice =
+            $"Users' code can reach every service that this machine can, such as the database. Set {string.Join(" and ", settings)} to Restricted, with the launcher Bubblewrap, Podman or Docker.";
+        return [new DoctorCheck(Name, true, advice) { IsWarning = true }];
     }
 
     private string CheckDataFolder()

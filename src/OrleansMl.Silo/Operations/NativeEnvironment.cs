@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Core.Work;
 
 namespace OrleansMl.Silo.Operations;
 
@@ -8,6 +9,13 @@ internal static partial class NativeEnvironment
     /// <summary>Keeps ONNX Runtime from starting its telemetry; must come before its library loads.</summary>
     /// <exception cref="InvalidOperationException">The variable could not be set.</exception>
     public static void DisableOnnxRuntimeTelemetry() => Set("ORT_DISABLE_TELEMETRY", "1");
+
+    /// <summary>Gives GPUs the same numbers in the silo and all its workers; must come before CUDA loads.</summary>
+    public static void OrderCudaDevices() =>
+        Set(
+            Accelerators.CudaOrderVariable,
+            Accelerators.CudaOrder(Environment.GetEnvironmentVariable(Accelerators.CudaOrderVariable))
+        );
 
     /// <summary>Sets a variable for native code of this process and for its children.</summary>
     public static void Set(string name, string value)

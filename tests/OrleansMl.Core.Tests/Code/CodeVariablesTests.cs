@@ -1,5 +1,7 @@
+using System.Net;
 using OrleansMl.Contracts;
 using OrleansMl.Services.Code;
+using OrleansMl.Services.Code.Network;
 
 namespace OrleansMl.Core.Tests.Code;
 
@@ -34,6 +36,33 @@ public sealed class CodeVariablesTests
             expected,
             string.Join(',', CodeVariables.GetGpus(Launch, silo, visibleDevices))
         );
+
+    [Theory]
+    [InlineData("192.0.2.2", "eth1", "=eth1")]
+    [InlineData("2001:db8::3", "eth10", "eth10")]
+    [InlineData("192.0.2.9", null, null)]
+    public void Workers_use_the_interface_that_has_the_address_of_their_silo(
+        string address,
+        string? gloo,
+        string? nccl
+    )
+    {
+        (string, IPAddress)[] interfaces =
+        [
+            ("docker0", IPAddress.Parse("192.0.2.1")),
+            ("eth1", IPAddress.Parse("192.0.2.2")),
+            ("eth10", IPAddress.Parse("2001:db8::3")),
+        ];
+        Dictionary<string, string> variables = [];
+
+        CodeVariables.AddInterfaceVariables(
+            variables,
+            RankNetwork.OnHost("192.0.2.7", IPAddress.Parse(address), interfaces)
+        );
+
+        Assert.Equal(gloo, variables.GetValueOrDefault("GLOO_SOCKET_IFNAME"));
+        Assert.Equal(nccl, variables.GetValueOrDefault("NCCL_SOCKET_IFNAME"));
+    }
 
     [Theory]
     [InlineData("a", "4,5", "a/cuda:2")]

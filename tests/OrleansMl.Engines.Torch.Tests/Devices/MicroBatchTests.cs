@@ -116,6 +116,10 @@ public sealed class MicroBatchTests : IDisposable
     [InlineData("CUDA error: uncorrectable ECC error encountered", typeof(DeviceFailureException))]
     [InlineData("cuDNN error: CUDNN_STATUS_EXECUTION_FAILED", typeof(DeviceFailureException))]
     [InlineData("CUDA error: CUBLAS_STATUS_ALLOC_FAILED", typeof(DeviceOutOfMemoryException))]
+    [InlineData(
+        "NVML_SUCCESS == r INTERNAL ASSERT FAILED at \"/pytorch/c10/cuda/CUDACachingAllocator.cpp\":1154",
+        typeof(DeviceOutOfMemoryException)
+    )]
     [InlineData("mat1 and mat2 shapes cannot be multiplied", typeof(ExternalException))]
     public void Native_errors_are_classified_by_their_cause(string message, Type expected) =>
         Assert.Throws(

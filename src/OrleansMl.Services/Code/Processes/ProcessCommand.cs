@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace OrleansMl.Services.Code.Processes;
 
 /// <summary>A program to start.</summary>
@@ -12,4 +14,17 @@ internal sealed record ProcessCommand(
 {
     /// <summary>The name of the container that the program starts, which must be removed with it; null if it starts none.</summary>
     public string? Container { get; init; }
+
+    /// <summary>The value of <see cref="ProcessTree.TagVariable"/> that marks the program's processes.</summary>
+    public string Tag { get; init; } = NewTag();
+
+    public static string NewTag() => Guid.NewGuid().ToString("N");
+
+    /// <summary>Replaces a process's environment variables with those of this command.</summary>
+    public void SetVariables(ProcessStartInfo start)
+    {
+        start.Environment.Clear();
+        foreach (var (name, value) in Variables)
+            start.Environment[name] = value;
+    }
 }

@@ -4,11 +4,12 @@ namespace OrleansMl.Services.Code.Processes;
 
 /// <summary>
 /// Finds a worker's processes in <c>/proc</c>: those in its session, their descendants, and those that inherited its tag, such as
-/// daemons and the processes of its container. Thread-safe.
+/// daemons. Of a container, it finds the processes inside; until one is visible, the engine's client stands in for them. Thread-safe.
 /// </summary>
 /// <param name="supervisor">The ID of the worker's supervising shell, which leads the session.</param>
 /// <param name="tag">The value of <see cref="TagVariable"/>.</param>
-internal sealed class ProcessTree(int supervisor, string tag)
+/// <param name="isContainer">Whether the supervised command is the client of a container engine.</param>
+internal sealed class ProcessTree(int supervisor, string tag, bool isContainer)
 {
     public const string TagVariable = "OML_PROCESS_TAG";
 
@@ -18,12 +19,13 @@ internal sealed class ProcessTree(int supervisor, string tag)
     // Processes that are older than the supervisor cannot belong to it, so they are read only once.
     private readonly HashSet<int> _older = [];
     private HashSet<(int Id, long StartedAt)> _known = [];
+    private bool _hasSeenContainer;
 
-    /// <summary>Returns this process's user and group, as <c>UID:GID</c>.</summary>
-    public static string ReadOwnUser()
+    /// <summary>Returns the IDs of this process's user and group.</summary>
+    public static (long User, long Group) ReadOwnUser()
     {
         var status = Read("/proc/self/status");
-        return $"{FindNumber(status, "Uid:")}:{FindNumber(status, "Gid:")}";
+        return (FindNumber(status, "Uid:")!.Value, FindNumber(status, "Gid:")!.Value);
     }
 
     /// <summary>Lists the worker's living processes, without the supervising shells.</summary>
@@ -36,7 +38,7 @@ internal sealed class ProcessTree(int supervisor, string tag)
             foreach (var process in candidates.OrderBy(p => p.StartedAt).ThenBy(p => p.Id))
             {
                 if (
-                    process.Session == supervisor
+                    (!isContainer && process.Session == supervisor)
                     || members.Contains(process.Parent)
                     || _known.Contains((process.Id, process.StartedAt))
                     || Read($"/proc/{process.Id}/environ")
@@ -49,7 +51,28 @@ internal sealed class ProcessTree(int supervisor, string tag)
                 members.Contains(process.Id) && !IsSupervisor(process)
             );
             _known = [.. found.Select(process => (process.Id, process.StartedAt))];
-            return found;
+            _hasSeenContainer |= found.Count > 0;
+            return isContainer && !_hasSeenContainer
+                ? candidates.FindAll(process => process.Session == supervisor && !IsSupervisor(process))
+                : found;
+        }
+    }
+
+    /// <summary>
+    /// Lists the processes to signal so that each of the code's gets the signal once. A container's init process and the engine's client
+    /// forward signals, and the end of bubblewrap would kill its sandbox at once.
+    /// </summary>
+    public List<Status> FindSignalTargets()
+    {
+        lock (_lock)
+        {
+            var processes = Scan();
+            if (!isContainer)
+                return processes.FindAll(process => process.Name != "bwrap");
+
+            return _hasSeenContainer
+                ? processes.FindAll(process => !IsInit(process))
+                : processes.FindAll(process => process.Parent == supervisor);
         }
     }
 
@@ -95,6 +118,15 @@ internal sealed class ProcessTree(int supervisor, string tag)
     // The flags are octal, and their two lowest bits are 0 for a file that is only read.
     private static bool IsWritable(int process, string descriptor) =>
         FindNumber(Read($"/proc/{process}/fdinfo/{descriptor}"), "flags:") % 10 % 4 > 0;
+
+    // The line lists the process's ID in each PID namespace, the innermost last.
+    private static bool IsInit(Status process) =>
+        Read($"/proc/{process.Id}/status")
+            .Split('\n')
+            .Any(line =>
+                line.StartsWith("NSpid:", StringComparison.Ordinal)
+                && line.EndsWith("\t1", StringComparison.Ordinal)
+            );
 
     private bool IsSupervisor(Status process) =>
         process.Id == supervisor

@@ -8,22 +8,30 @@ internal sealed class SupervisedProcess : IDisposable
 {
     // The watchdog reads a pipe that only the silo holds open. Each line is a signal and its targets. When the pipe closes, even
     // because the silo was killed, the watchdog kills all that is left. The command reaches the shell only as "$@".
+    // An engine's client does not get the tag, because it would pass it to helpers that other containers share. Removing a container
+    // is retried, because Podman keeps one whose network another container still uses. The output stays open until then, so that
+    // the silo waits for the removal. Podman fails in a working directory that has been deleted.
     private const string Supervisor = """
         tag=$1 container=$2; shift 2
         exec 3<&0 </dev/null 2>&1
         (
+            cd /
             while read -r targets; do kill $targets; done <&3
-            [ -z "$container" ] || "$1" rm --force "$container"
+            [ -z "$container" ] || for pause in 1 1 2 4 8 0; do
+                "$1" rm --force --volumes "$container" && break; sleep $pause
+            done
+            exec 4>&-
             for round in 1 2; do
                 for file in $(grep -lsxz "OML_PROCESS_TAG=$tag" /proc/[0-9]*/environ); do
                     id=${file#/proc/}; kill -KILL "${id%/environ}"
                 done
             done
             kill -KILL 0
-        ) >/dev/null 2>&1 &
+        ) 4>&1 >/dev/null 2>&1 &
         exec 3<&-
         { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
-        OML_PROCESS_TAG=$tag nice -n 10 "$@"
+        [ -n "$container" ] || export OML_PROCESS_TAG=$tag
+        nice -n 10 "$@"
         """;
 
     private const int MaxKillRounds = 100;
@@ -37,7 +45,6 @@ internal sealed class SupervisedProcess : IDisposable
     /// <summary>Starts a command, and passes its standard output and error to a callback.</summary>
     public SupervisedProcess(ProcessCommand command, Func<TextReader, Task> readOutput)
     {
-        var tag = Guid.NewGuid().ToString("N");
         var start = new ProcessStartInfo(
             "/usr/bin/env",
             [
@@ -46,7 +53,7 @@ internal sealed class SupervisedProcess : IDisposable
                 "-c",
                 Supervisor,
                 "oml",
-                tag,
+                command.Tag,
                 command.Container ?? "",
                 .. command.Arguments,
             ]
@@ -58,13 +65,11 @@ internal sealed class SupervisedProcess : IDisposable
             RedirectStandardOutput = true,
             StandardOutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
         };
-        start.Environment.Clear();
-        foreach (var (name, value) in command.Variables)
-            start.Environment[name] = value;
+        command.SetVariables(start);
 
         _process = Process.Start(start)!;
         _watchdog = _process.StandardInput;
-        Tree = new ProcessTree(_process.Id, tag);
+        Tree = new ProcessTree(_process.Id, command.Tag, command.Container is not null);
         Exited = _process.WaitForExitAsync();
         _output = readOutput(_process.StandardOutput);
     }
@@ -77,9 +82,8 @@ internal sealed class SupervisedProcess : IDisposable
     /// <summary>The exit code, or 128 plus the number of the signal that killed the command.</summary>
     public int ExitCode => _process.ExitCode;
 
-    /// <summary>Sends SIGTERM to the worker's processes. Bubblewrap is spared, because its end would kill the sandbox at once.</summary>
-    public void Terminate() =>
-        Signal("TERM", Tree.Scan().FindAll(process => process.Name != "bwrap"));
+    /// <summary>Sends SIGTERM to each of the worker's processes once. A second one would interrupt a handler that is saving a checkpoint.</summary>
+    public void Terminate() => Signal("TERM", Tree.FindSignalTargets());
 
     /// <summary>Kills all of the worker's processes, and waits for the end of their output.</summary>
     public async Task KillAsync(TimeProvider time)
