@@ -89,11 +89,11 @@ def test_each_process_gets_sigterm_once_so_that_a_handler_can_save(local):
             os._exit(0)
         signal.signal(signal.SIGTERM, save)
         if child := os.fork():
-            print("up")
+            print("waiting")
         time.sleep(600)
         """
     task = Task.submit(local, source, environment="box")
-    task.wait_for_output("up")
+    task.wait_for_output("waiting")
 
     task.post("cancel")
 

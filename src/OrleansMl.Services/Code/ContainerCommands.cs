@@ -56,8 +56,10 @@ internal sealed class ContainerCommands(
         // The code runs as the silo's user, so that the silo can read and delete its files.
         var (user, group) = ProcessTree.ReadOwnUser();
         options.AddRange(["--user", $"{user}:{group}"]);
+
+        // /sys can be mounted only in the user namespace that owns the network.
         if (IsRootless)
-            options.AddRange(["--userns", "keep-id"]);
+            options.AddRange(["--userns", networkHolder is null ? "keep-id" : $"container:{networkHolder}"]);
 
         if (gpus.Count > 0)
         {
@@ -80,6 +82,8 @@ internal sealed class ContainerCommands(
         List<string> options = ["--network", "none", "--user", "0:0"];
         foreach (var capability in "NET_ADMIN NET_BIND_SERVICE DAC_OVERRIDE".Split(' '))
             options.AddRange(["--cap-add", capability]);
+        if (IsRootless)
+            options.AddRange(["--userns", "keep-id"]);
         if (needsTunnel)
             options.AddRange(["--device", "/dev/net/tun"]);
 
