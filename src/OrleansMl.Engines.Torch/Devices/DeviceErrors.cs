@@ -29,7 +29,10 @@ internal static class DeviceErrors
     public static bool IsOutOfMemory(Exception error) =>
         Mentions(error, OutOfMemoryTexts)
         // On a MIG device, the allocator fails while it asks NVML for the details of its out-of-memory message.
-        || (Mentions(error, ["NVML_SUCCESS == r INTERNAL ASSERT FAILED"]) && Mentions(error, ["CUDACachingAllocator"]));
+        || (
+            Mentions(error, ["NVML_SUCCESS == r INTERNAL ASSERT FAILED"])
+            && Mentions(error, ["CUDACachingAllocator"])
+        );
 
     /// <summary>Whether the device caused an error, by failing or by running out of memory.</summary>
     public static bool IsDeviceError(Exception error) =>

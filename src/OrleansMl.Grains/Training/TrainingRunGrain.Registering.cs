@@ -193,7 +193,7 @@ internal sealed partial class TrainingRunGrain
                 Attempt = result.Attempt,
                 Config = spec.Config,
                 DataDecides = spec.DataDecides,
-UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
+                UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
                 Parent = spec.Start?.Version,
                 Privacy = spec.Privacy,
             },

@@ -243,7 +243,8 @@ internal sealed class CodeAttempt(
         exit switch
         {
             { IsSuccess: true } => null,
-            { ExitCode: > 0, Signal: null, Loss: null, IsLauncherFailure: false } => TrackedRunStatus.Failed,
+            { ExitCode: > 0, Signal: null, Loss: null, IsLauncherFailure: false } =>
+                TrackedRunStatus.Failed,
             _ => TrackedRunStatus.Killed,
         };
 

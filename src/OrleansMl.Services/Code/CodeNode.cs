@@ -192,7 +192,10 @@ internal sealed class CodeNode(
         );
         return isOutOfMemory
             ? new CodeExit { Problem = limits.DescribeMemoryKill(" by the kernel") }
-            : exit with { IsLauncherFailure = hasEngineFailed };
+            : exit with
+            {
+                IsLauncherFailure = hasEngineFailed,
+            };
     }
 
     private string? CheckResources(bool includeDisk)

@@ -53,8 +53,13 @@ internal sealed class CodeNodeFactory(
                 limits.Processes
             );
             if (network is not null)
-                await network
-                    .StartAsync(launch, silo.Name, new Uri(url), launcher, cancellationToken);
+                await network.StartAsync(
+                    launch,
+                    silo.Name,
+                    new Uri(url),
+                    launcher,
+                    cancellationToken
+                );
 
             var commands = launch
                 .GetRanks(silo.Name)

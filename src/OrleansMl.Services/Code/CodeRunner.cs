@@ -69,7 +69,11 @@ public sealed class CodeRunner(
             {
                 // A daemon that is restarting would otherwise use up all attempts at once.
                 if (work.Start.FailedAttempts < Restarts)
-                    await Task.Delay(TimeSpan.FromSeconds(1 << work.Start.FailedAttempts), time, stop);
+                    await Task.Delay(
+                        TimeSpan.FromSeconds(1 << work.Start.FailedAttempts),
+                        time,
+                        stop
+                    );
                 throw new UnavailableException(failure);
             }
 

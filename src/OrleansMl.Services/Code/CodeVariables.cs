@@ -80,7 +80,10 @@ internal static class CodeVariables
     }
 
     /// <summary>Selects the workers' interface. Gloo would use the address of the host name, often 127.0.1.1, and NCCL the first interface that it finds.</summary>
-    public static void AddInterfaceVariables(Dictionary<string, string> variables, RankNetwork network)
+    public static void AddInterfaceVariables(
+        Dictionary<string, string> variables,
+        RankNetwork network
+    )
     {
         if (network.Interface is not { } name)
             return;

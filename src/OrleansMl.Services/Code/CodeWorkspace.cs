@@ -76,7 +76,9 @@ internal sealed partial class CodeWorkspace(
         // systemd sets this variable. A service's temporary folder is private, so Docker's daemon would mount empty folders in its place.
         var cache = Environment.GetEnvironmentVariable("CACHE_DIRECTORY")?.Split(':')[0];
         var root = Path.Combine(
-            Path.GetFullPath(options.WorkDirectory ?? (cache is { Length: > 0 } ? cache : Path.GetTempPath())),
+            Path.GetFullPath(
+                options.WorkDirectory ?? (cache is { Length: > 0 } ? cache : Path.GetTempPath())
+            ),
             Prefix + Guid.NewGuid().ToString("N")[..12]
         );
         File.WriteAllText(_record, root);

@@ -45,7 +45,10 @@ internal sealed class ContainerCommands(
     {
         // NCCL uses shared memory only between workers with the same host name.
         List<string> options = ["--uts", "host", "--workdir", Folders.Code];
-        options.AddRange(["--network", networkHolder is null ? "host" : $"container:{networkHolder}"]);
+        options.AddRange([
+            "--network",
+            networkHolder is null ? "host" : $"container:{networkHolder}",
+        ]);
         options.AddRange(["--memory", $"{memoryBytes}", "--pids-limit", $"{maxThreads}"]);
 
         // A daemon's containers do not inherit the client's priority. Rootless Podman's do, and it may lack the CPU controller.
@@ -59,7 +62,10 @@ internal sealed class ContainerCommands(
 
         // /sys can be mounted only in the user namespace that owns the network.
         if (IsRootless)
-            options.AddRange(["--userns", networkHolder is null ? "keep-id" : $"container:{networkHolder}"]);
+            options.AddRange([
+                "--userns",
+                networkHolder is null ? "keep-id" : $"container:{networkHolder}",
+            ]);
 
         if (gpus.Count > 0)
         {
@@ -71,7 +77,10 @@ internal sealed class ContainerCommands(
             variables["CUDA_VISIBLE_DEVICES"] = string.Join(',', Enumerable.Range(0, gpus.Count));
         }
 
-        options.AddRange(ListVolumes(networkHolder is not null).SelectMany(volume => new[] { "--volume", volume }));
+        options.AddRange(
+            ListVolumes(networkHolder is not null)
+                .SelectMany(volume => new[] { "--volume", volume })
+        );
         CreateMountPoints();
         return Run(options, command, variables);
     }
@@ -104,7 +113,9 @@ internal sealed class ContainerCommands(
             .. Folders.Writable.Select(folder => $"{folder}:{folder}:z"),
             $"{Folders.Data}:{Folders.Data}:ro,z",
             .. Environment.Mounts.Select(path => $"{path}:{path}:ro"),
-            .. isNetworkRestricted ? [$"{Folders.HostsFile}:/etc/hosts:ro,z"] : Array.Empty<string>(),
+            .. isNetworkRestricted
+                ? [$"{Folders.HostsFile}:/etc/hosts:ro,z"]
+                : Array.Empty<string>(),
         ];
 
     // Otherwise the engine creates the mount points below /tmp as root, and the silo cannot delete them.
@@ -116,7 +127,9 @@ internal sealed class ContainerCommands(
                 continue;
 
             var mountPoint = Path.Join(Folders.Temp, inside);
-            Directory.CreateDirectory(File.Exists(path) ? Path.GetDirectoryName(mountPoint)! : mountPoint);
+            Directory.CreateDirectory(
+                File.Exists(path) ? Path.GetDirectoryName(mountPoint)! : mountPoint
+            );
         }
     }
 

@@ -79,7 +79,17 @@ internal sealed class LauncherCommands(
         {
             // The silo's user is root in the holder's user namespace, so the sandbox maps it back.
             var (user, group) = ProcessTree.ReadOwnUser();
-            line.InsertRange(0, ["/usr/bin/nsenter", "--target", networkHolder, "--user", "--net", "--preserve-credentials"]);
+            line.InsertRange(
+                0,
+                [
+                    "/usr/bin/nsenter",
+                    "--target",
+                    networkHolder,
+                    "--user",
+                    "--net",
+                    "--preserve-credentials",
+                ]
+            );
             line.AddRange(["--unshare-user", "--uid", $"{user}", "--gid", $"{group}"]);
         }
 

@@ -315,7 +315,10 @@ public sealed class RunSubmission(
         var dataDecides = await RequireUpgradedAsync(config, cancellationToken);
         config = config with
         {
-            UsesSmallTableDefaults = await upgrade.KnowsAsync(IClusterUpgrade.Since030, cancellationToken),
+            UsesSmallTableDefaults = await upgrade.KnowsAsync(
+                IClusterUpgrade.Since030,
+                cancellationToken
+            ),
         };
         var (data, plan, start) = await PlanAsync(config, dataDecides, cancellationToken);
         return (

@@ -85,7 +85,10 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
             .Select(name => $"Code:Environments:{name}:Network")
             .ToList();
         if (settings.Count == 0)
-            return [new DoctorCheck(Name, true, "code reaches only the gateway and its own workers")];
+            return
+            [
+                new DoctorCheck(Name, true, "code reaches only the gateway and its own workers"),
+            ];
 
         var advice =
             $"Users' code can reach every service that this machine can, such as the database. Set {string.Join(" and ", settings)} to Restricted, with the launcher Bubblewrap, Podman or Docker.";

@@ -14,7 +14,9 @@ internal static partial class NativeEnvironment
     public static void OrderCudaDevices() =>
         Set(
             Accelerators.CudaOrderVariable,
-            Accelerators.CudaOrder(Environment.GetEnvironmentVariable(Accelerators.CudaOrderVariable))
+            Accelerators.CudaOrder(
+                Environment.GetEnvironmentVariable(Accelerators.CudaOrderVariable)
+            )
         );
 
     /// <summary>Sets a variable for native code of this process and for its children.</summary>

@@ -35,7 +35,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         {
             Config = spec.Config,
             DataDecides = spec.DataDecides,
-UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
+            UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
             ChecksSanity = spec.ChecksSanity,
             Dataset = spec.DatasetPolicy is { } policy
                 ? PrivacyPolicies.ToPublicView(dataset, policy)

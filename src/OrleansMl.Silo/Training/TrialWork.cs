@@ -82,6 +82,7 @@ internal sealed class TrialWork(
                     Dataset = document.Dataset,
                     Accelerator = Accelerators.OfSlot(device),
                     DataDecides = true,
+                    UsesSmallTableDefaults = true,
                 },
                 dataset,
                 scratch,

@@ -51,7 +51,11 @@ internal sealed partial class S3ArtifactStore(
                         {
                             BucketName = options.Bucket,
                             Key = KeyOf(staged.Id),
-                            MD5Digest = await ContentMd5.ComputeAsync(staged.OpenRead(), staged.Bytes, cancellationToken),
+                            MD5Digest = await ContentMd5.ComputeAsync(
+                                staged.OpenRead(),
+                                staged.Bytes,
+                                cancellationToken
+                            ),
                             InputStream = staged.OpenRead(),
                             AutoCloseStream = false,
                             UseChunkEncoding = false,

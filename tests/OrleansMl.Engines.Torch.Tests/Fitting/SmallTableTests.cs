@@ -33,7 +33,11 @@ public sealed class SmallTableTests : IDisposable
         var limit = 1.4 * TestError(dataset, shape, "", usesSmallTableDefaults: true);
 
         Assert.InRange(TestError(dataset, shape, network, usesSmallTableDefaults: true), 0, limit);
-        Assert.InRange(TestError(dataset, shape, network, usesSmallTableDefaults: false), limit, 1e9);
+        Assert.InRange(
+            TestError(dataset, shape, network, usesSmallTableDefaults: false),
+            limit,
+            1e9
+        );
     }
 
     private static MemoryDataset Create(string shape, int rows)
@@ -73,7 +77,10 @@ public sealed class SmallTableTests : IDisposable
             output_features: [{ name: y, type: {{type}} }]
             {{model}}
             """;
-        var job = _bench.Job(dataset, config) with { UsesSmallTableDefaults = usesSmallTableDefaults };
+        var job = _bench.Job(dataset, config) with
+        {
+            UsesSmallTableDefaults = usesSmallTableDefaults,
+        };
         var outcome = new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, _observer);
         return outcome.Evaluations[^1].Metrics[metric];
     }

@@ -118,7 +118,10 @@ internal sealed class FakeS3 : IAsyncDisposable
 
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
         hash.AppendData(content);
-        if (HasObjectLock && request.Headers.ContentMD5 != Convert.ToBase64String(hash.GetHashAndReset()))
+        if (
+            HasObjectLock
+            && request.Headers.ContentMD5 != Convert.ToBase64String(hash.GetHashAndReset())
+        )
         {
             await RefuseAsync(context, 400, "InvalidRequest", "Content-MD5 is missing or wrong.");
             return;

@@ -152,7 +152,12 @@ public sealed class S3FaultsTests : IAsyncLifetime
 
     private S3ArtifactStore Open(AWSCredentials? credentials)
     {
-        var options = new S3ArtifactOptions { Bucket = "models", Endpoint = _fake.Address, PartMebibytes = 5 };
+        var options = new S3ArtifactOptions
+        {
+            Bucket = "models",
+            Endpoint = _fake.Address,
+            PartMebibytes = 5,
+        };
         return new S3ArtifactStore(
             S3Clients.Create(options, credentials, _time),
             options,

@@ -22,7 +22,11 @@ public sealed record OptimizerConfig
     public double LearningRate { get; init; } = 0.001;
 
     /// <summary>0 or more.</summary>
-    [Key("Weight decay.", For = Stepping, Unset = "0; with adam, higher for small tables unless learning_rate is set")]
+    [Key(
+        "Weight decay.",
+        For = Stepping,
+        Unset = "0; with adam, higher for small tables unless learning_rate is set"
+    )]
     [Range(0, 10)]
     public double WeightDecay { get; init; }
 

@@ -53,5 +53,6 @@ internal sealed record RankNetwork(string MasterAddress, string? Interface, bool
     }
 
     /// <summary>Returns the address of the attempt's nth silo in a restricted network. The range is reserved for tests (RFC 2544), so no gateway is in it.</summary>
-    public static string GetTunnelAddress(int silo) => $"198.18.{(silo + 1) / 256}.{(silo + 1) % 256}";
+    public static string GetTunnelAddress(int silo) =>
+        $"198.18.{(silo + 1) / 256}.{(silo + 1) % 256}";
 }

@@ -54,7 +54,9 @@ internal sealed class RestrictedNetwork(CodeSession session, TimeProvider time) 
         Directory.CreateDirectory(Folder);
 
         // A gateway's host is an IP address or "localhost".
-        var address = IPAddress.TryParse(gateway.DnsSafeHost, out var literal) ? literal : IPAddress.Loopback;
+        var address = IPAddress.TryParse(gateway.DnsSafeHost, out var literal)
+            ? literal
+            : IPAddress.Loopback;
         _relays.Add(new SocketRelay(SocketAt("gateway"), new IPEndPoint(address, gateway.Port)));
         var job = new JsonObject
         {
@@ -64,9 +66,13 @@ internal sealed class RestrictedNetwork(CodeSession session, TimeProvider time) 
         };
         await WriteFilesAsync(job, cancellationToken);
 
-        var command = launcher.HoldNetwork([session.Python, "-I", "-S", Path.Combine(Folder, Program)], needsTunnel: job["tunnel"] is not null);
+        var command = launcher.HoldNetwork(
+            [session.Python, "-I", "-S", Path.Combine(Folder, Program)],
+            needsTunnel: job["tunnel"] is not null
+        );
         _holder = new SupervisedProcess(command, ReadOutputAsync);
-        await Task.WhenAny(_ready.Task, _holder.Exited).WaitAsync(StartTimeout, time, cancellationToken);
+        await Task.WhenAny(_ready.Task, _holder.Exited)
+            .WaitAsync(StartTimeout, time, cancellationToken);
         if (_holder.Exited.IsCompleted)
         {
             await _holder.KillAsync(time);
@@ -120,12 +126,11 @@ internal sealed class RestrictedNetwork(CodeSession session, TimeProvider time) 
         };
     }
 
-    private async Task WriteFilesAsync(
-        JsonObject job,
-        CancellationToken cancellationToken
-    )
+    private async Task WriteFilesAsync(JsonObject job, CancellationToken cancellationToken)
     {
-        await using var source = typeof(RestrictedNetwork).Assembly.GetManifestResourceStream(Program)!;
+        await using var source = typeof(RestrictedNetwork).Assembly.GetManifestResourceStream(
+            Program
+        )!;
         await using var target = File.Create(Path.Combine(Folder, Program));
         await source.CopyToAsync(target, cancellationToken);
         await File.WriteAllTextAsync(

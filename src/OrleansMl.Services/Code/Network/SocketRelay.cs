@@ -48,7 +48,11 @@ internal sealed class SocketRelay : IDisposable
             : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
 
     private static bool IsClosed(Exception error) =>
-        error is SocketException or IOException or OperationCanceledException or ObjectDisposedException;
+        error
+            is SocketException
+                or IOException
+                or OperationCanceledException
+                or ObjectDisposedException;
 
     private async Task AcceptAsync(CancellationToken stop)
     {
@@ -77,7 +81,10 @@ internal sealed class SocketRelay : IDisposable
         try
         {
             await server.ConnectAsync(_target, stop);
-            await Task.WhenAll(CopyAsync(client, server, broken), CopyAsync(server, client, broken));
+            await Task.WhenAll(
+                CopyAsync(client, server, broken),
+                CopyAsync(server, client, broken)
+            );
         }
         catch (Exception error) when (IsClosed(error))
         {
@@ -85,7 +92,11 @@ internal sealed class SocketRelay : IDisposable
         }
     }
 
-    private static async Task CopyAsync(Socket source, Socket target, CancellationTokenSource broken)
+    private static async Task CopyAsync(
+        Socket source,
+        Socket target,
+        CancellationTokenSource broken
+    )
     {
         await using var input = new NetworkStream(source);
         await using var output = new NetworkStream(target);

@@ -53,7 +53,9 @@ internal sealed class ProcessTree(int supervisor, string tag, bool isContainer)
             _known = [.. found.Select(process => (process.Id, process.StartedAt))];
             _hasSeenContainer |= found.Count > 0;
             return isContainer && !_hasSeenContainer
-                ? candidates.FindAll(process => process.Session == supervisor && !IsSupervisor(process))
+                ? candidates.FindAll(process =>
+                    process.Session == supervisor && !IsSupervisor(process)
+                )
                 : found;
         }
     }

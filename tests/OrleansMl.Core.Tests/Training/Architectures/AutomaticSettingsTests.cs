@@ -80,8 +80,13 @@ public sealed class AutomaticSettingsTests
         var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
 
         var current = TrainingPlanner.Plan(config, Data(300)).Trainer;
-        var written = TrainingPlanner.Plan(CompletedConfiguration.Write(config, Data(300)), Data(300));
-        var earlier = TrainingPlanner.Plan(config with { UsesSmallTableDefaults = false }, Data(300)).Trainer;
+        var written = TrainingPlanner.Plan(
+            CompletedConfiguration.Write(config, Data(300)),
+            Data(300)
+        );
+        var earlier = TrainingPlanner
+            .Plan(config with { UsesSmallTableDefaults = false }, Data(300))
+            .Trainer;
 
         Assert.Equal(ScheduleKind.Cosine, current.Schedule.Kind);
         Assert.Equal(current, written.Trainer);
@@ -98,7 +103,9 @@ public sealed class AutomaticSettingsTests
         var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
 
         Assert.Equal(
-            TrainingPlanner.Plan(config with { UsesSmallTableDefaults = false }, Data(rows)).Trainer,
+            TrainingPlanner
+                .Plan(config with { UsesSmallTableDefaults = false }, Data(rows))
+                .Trainer,
             TrainingPlanner.Plan(config, Data(rows)).Trainer
         );
     }

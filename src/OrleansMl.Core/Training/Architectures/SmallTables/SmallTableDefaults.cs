@@ -41,7 +41,11 @@ internal static class SmallTableDefaults
 
         var trainer = config.Trainer;
         var optimizer = trainer.Optimizer with { LearningRate = ChooseRate(config, rows) };
-        List<ChosenKey> keys = [.. chosen.Where(key => key.Path != RateKey), KeyOf(RateKey, optimizer.LearningRate)];
+        List<ChosenKey> keys =
+        [
+            .. chosen.Where(key => key.Path != RateKey),
+            KeyOf(RateKey, optimizer.LearningRate),
+        ];
 
         // AdamW's decay is not a penalty on the loss, and has another scale.
         if (optimizer.Kind is OptimizerKind.Adam && !config.HasKey(DecayKey))
@@ -56,7 +60,10 @@ internal static class SmallTableDefaults
         // At a constant high rate, the last batches would decide the weights.
         if (!config.HasKey($"{ScheduleKey}.type"))
         {
-            trainer = trainer with { Schedule = trainer.Schedule with { Kind = ScheduleKind.Cosine } };
+            trainer = trainer with
+            {
+                Schedule = trainer.Schedule with { Kind = ScheduleKind.Cosine },
+            };
             keys.Add(new ChosenKey($"{ScheduleKey}.type", "cosine"));
         }
 
@@ -69,7 +76,11 @@ internal static class SmallTableDefaults
         && config.Trainer.Optimizer.Kind is not OptimizerKind.Sgd
         && !config.HasKey(RateKey)
         && config.Inputs.All(input =>
-            input.Type is FeatureType.Number or FeatureType.Category or FeatureType.Binary or FeatureType.Date
+            input.Type
+                is FeatureType.Number
+                    or FeatureType.Category
+                    or FeatureType.Binary
+                    or FeatureType.Date
         );
 
     private static double ChooseRate(TrainingConfig config, long rows)
