@@ -2,9 +2,11 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
+using OrleansMl.Silo.Training;
 
 namespace OrleansMl.Silo.Tests.Work;
 
@@ -87,6 +89,22 @@ public sealed class CancellationTests
         var phase = SampleTasks.PhaseOf(ended);
         Assert.True(phase is "Cancelled" or "Succeeded" || type is "notebook", $"{when}: {ended}");
 
+        // The pool may end a cancelled task while its attempt is still stopping. The attempt cancels the children before it returns.
+        var id = path.Split('/')[1];
+        await UntilAsync(
+            () =>
+                Task.FromResult(
+                    ListBusySlots(tasks)
+                        .Any(slot =>
+                            $"{slot.Run}" == id
+                            || $"{slot.Work}".EndsWith(id, StringComparison.Ordinal)
+                        )
+                        ? "The attempt is still running"
+                        : null
+                ),
+            when
+        );
+
         // A backfill cancels its runs, which then cancel their steps.
         foreach (var run in type is "backfill" ? await ListUnfinishedAsync(tasks) : [])
         {
@@ -103,12 +121,21 @@ public sealed class CancellationTests
                 SampleTasks.HasEnded(task)
                     || IsStopping(task)
                     || other.StartsWith("work/features", StringComparison.Ordinal),
-                $"{other} was left running {when}: {task}"
+                $"{other} was left running {when}: {task}\nThe parent: {ended}"
             );
         }
 
         await WaitForTasksAsync(tasks, when);
         return ended.TryGetProperty("startedAt", out _) ? phase : $"{phase} while queued";
+    }
+
+    private static IEnumerable<SlotReport> ListBusySlots(SampleTasks tasks)
+    {
+        var work = tasks.Services.GetRequiredService<IWorkSlots>();
+        var compute = tasks.Services.GetRequiredService<WorkerSupervisor>().Slots.Select(work.Fill);
+        return work
+            .Slots.Concat(compute)
+            .Where(slot => slot.Work is not null || slot.Run is not null);
     }
 
     private static bool IsStopping(JsonElement task) =>
@@ -118,18 +145,10 @@ public sealed class CancellationTests
         UntilAsync(
             async () =>
             {
-                var slots = tasks.Services.GetRequiredService<IWorkSlots>();
-                var attempts = slots.Slots.Concat(
-                    SampleTasks.ComputeSlots.Select(slot =>
-                        slots.Fill(new() { Slot = slot, Accelerator = "cpu" })
-                    )
-                );
                 string[] busy =
                 [
                     .. await ListUnfinishedAsync(tasks),
-                    .. attempts
-                        .Where(slot => slot.Work is not null)
-                        .Select(slot => $"{slot.Slot}: {slot.Work}"),
+                    .. ListBusySlots(tasks).Select(slot => $"{slot}"),
                 ];
                 return busy.Length > 0 ? $"Still running: {string.Join(", ", busy)}" : null;
             },

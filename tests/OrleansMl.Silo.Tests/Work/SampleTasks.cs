@@ -27,8 +27,6 @@ internal sealed class SampleTasks : IAsyncDisposable
     private SampleTasks(string folder, InProcessSilo silo) =>
         (_folder, _silo, _http) = (folder, silo, new HttpClient { BaseAddress = silo.Http });
 
-    public static string[] ComputeSlots { get; } = ["tasks/cpu:0", "tasks/cpu:1"];
-
     public IServiceProvider Services => _silo.Services;
 
     public ErrorLog Log => _silo.Log;
@@ -81,8 +79,6 @@ internal sealed class SampleTasks : IAsyncDisposable
         var folder = Directory.CreateTempSubdirectory("oml-tasks-").FullName;
         string[] settings =
         [
-            "--name",
-            "tasks",
             "--roles",
             "gateway,serve,train",
             "--slots",
