@@ -66,7 +66,7 @@ def test_a_transformer_is_fine_tuned_through_a_crash_and_returns_to_pytorch(star
         "output_features": [{"name": "topic", "type": "category"}],
         "lora": {"rank": 4},
     }
-    trainer = {"epochs": 16, "batch_size": 16, "optimizer": {"learning_rate": 0.005}}
+    trainer = {"epochs": 12, "batch_size": 16, "optimizer": {"learning_rate": 0.005}}
     run = client.train(
         config, start_from="help.bert", workers=2, trainer=trainer, checkpoints={"every_steps": 30}, wait=False
     )

@@ -13,7 +13,7 @@ public interface IClusterUpgrade
     const int Since020 = 41;
 
     /// <summary>The migration that marks data which release 0.3.0 cannot read, such as runs that fine-tune an imported graph.</summary>
-    const int Since030 = 43;
+    const int Since030 = 66;
 
     /// <summary>Whether silos of the last release may still run or come back. Costs nothing once the upgrade is finished.</summary>
     Task<bool> IsOpenAsync(CancellationToken cancellationToken);

@@ -115,7 +115,7 @@ internal sealed class GraphHeadPlanner(
     }
 
     /// <summary>Describes an imported output as a head that was trained before; null if its scores mean something else than the target.</summary>
-    private static (HeadPlan, GraphHead)? Offer(
+    private (HeadPlan, GraphHead)? Offer(
         HeadPlan head,
         GraphReadout scores,
         IReadOnlyList<string> labels
@@ -152,9 +152,12 @@ internal sealed class GraphHeadPlanner(
         if (scores.Width == 1)
             scores = scores with { Width = 2, LogOddsSign = 1 };
         return classes.Count == scores.Width
-            ? (then with { Classes = classes }, GraphHead.Of(scores))
+            ? (then with { Classes = classes, PositiveClass = PositiveIn(classes) }, GraphHead.Of(scores))
             : null;
     }
+
+    private int? PositiveIn(IReadOnlyList<string> classes) =>
+        classes.ToList().IndexOf(Graph.Signature.PositiveClass ?? "") is >= 0 and var index ? index : null;
 
     private Dictionary<string, (HeadPlan Then, GraphHead Scores)> FineTuned(
         IReadOnlyList<HeadPlan> heads
