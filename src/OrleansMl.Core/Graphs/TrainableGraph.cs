@@ -101,6 +101,13 @@ public sealed class TrainableGraph
             : "it has no weights";
     }
 
+    /// <summary>Returns the value for <see cref="ParametersKey"/>: the file's own list if it has one, and otherwise the weights that were found.</summary>
+    public Dictionary<string, bool> ListWeights() =>
+        ReadDeclared(Model)
+        ?? Parameters
+            .Where(parameter => parameter.StatisticOf is null)
+            .ToDictionary(parameter => parameter.Name, _ => true);
+
     /// <summary>Returns the parameters that some tensors depend on.</summary>
     public IReadOnlyList<GraphParameter> ParametersOf(IReadOnlyList<string> tensors)
     {

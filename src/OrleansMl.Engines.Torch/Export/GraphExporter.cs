@@ -19,23 +19,15 @@ internal static class GraphExporter
         WriteWeights(assembly.Model, plan.Graph!, arrays);
         WriteHeads(assembly, plan, arrays);
 
-        // Listing the parameters spares the next fine-tuning from guessing them again.
-        var weights = source
-            .Parameters.Where(parameter => parameter.StatisticOf is null)
-            .ToDictionary(parameter => parameter.Name, parameter => !parameter.IsFrozen);
+        // The list spares the next fine-tuning from guessing. It keeps the names of removed parameters, which a PyTorch module still has.
+        var weights = source.ListWeights();
         foreach (
             var array in plan.Heads.SelectMany(head =>
                 ParameterNames.OfLayers(ParameterNames.Head(head.Name), head.Layers)
             )
         )
             weights[array.Name] = true;
-        var listed = weights
-            .IntersectBy(
-                assembly.Model.Graph.Initializer.Select(tensor => tensor.Name),
-                weight => weight.Key
-            )
-            .ToDictionary();
-        assembly.Model.SetMetadata(TrainableGraph.ParametersKey, JsonSerializer.Serialize(listed));
+        assembly.Model.SetMetadata(TrainableGraph.ParametersKey, JsonSerializer.Serialize(weights));
         assembly.Model.SetMetadata(PlanFile.Key, PlanFile.Write(plan));
 
         Write(assembly.Model, destination);

@@ -244,7 +244,8 @@ public sealed class FitChecks(
     private TrainingFinding? FindLowLearningRate(bool fitsPoorly)
     {
         // Fine-tuning takes small steps on purpose, and the layers of an imported graph are not sampled.
-        if (history.Steps.All(step => step.Layers.Count == 0)
+        if (
+            history.Steps.All(step => step.Layers.Count == 0)
             || plan.Members.Count > 0
             || (plan.Continuation is not null && !fitsPoorly)
         )

@@ -106,11 +106,20 @@ internal static class GraphDefaults
     /// <summary>Averages the workers' updates plainly. The outer momentum that speeds up a training from scratch makes adapters diverge.</summary>
     private static WorkersConfig? WorkersOf(TrainingConfig config, List<ChosenKey> chosen)
     {
-        if (config.Workers is not { } workers || config.HasKey("workers.momentum") || config.HasKey("workers.learning_rate"))
+        if (
+            config.Workers is not { } workers
+            || config.HasKey("workers.momentum")
+            || config.HasKey("workers.learning_rate")
+        )
             return config.Workers;
 
         var steps = workers.Steps is { } count ? $" steps: {count}," : "";
-        chosen.Add(new("workers", $"{{ count: {workers.Count},{steps} encoding: {workers.Encoding}, learning_rate: 1, momentum: 0 }}"));
+        chosen.Add(
+            new(
+                "workers",
+                $"{{ count: {workers.Count},{steps} encoding: {workers.Encoding}, learning_rate: 1, momentum: 0 }}"
+            )
+        );
         return workers with { LearningRate = 1, Momentum = 0 };
     }
 

@@ -152,12 +152,21 @@ internal sealed class GraphHeadPlanner(
         if (scores.Width == 1)
             scores = scores with { Width = 2, LogOddsSign = 1 };
         return classes.Count == scores.Width
-            ? (then with { Classes = classes, PositiveClass = PositiveIn(classes) }, GraphHead.Of(scores))
+            ? (
+                then with
+                {
+                    Classes = classes,
+                    PositiveClass = PositiveIn(classes),
+                },
+                GraphHead.Of(scores)
+            )
             : null;
     }
 
     private int? PositiveIn(IReadOnlyList<string> classes) =>
-        classes.ToList().IndexOf(Graph.Signature.PositiveClass ?? "") is >= 0 and var index ? index : null;
+        classes.ToList().IndexOf(Graph.Signature.PositiveClass ?? "") is >= 0 and var index
+            ? index
+            : null;
 
     private Dictionary<string, (HeadPlan Then, GraphHead Scores)> FineTuned(
         IReadOnlyList<HeadPlan> heads

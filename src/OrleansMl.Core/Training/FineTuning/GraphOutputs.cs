@@ -79,7 +79,7 @@ internal static class GraphOutputs
                         Datatype = output.Datatype == "FP16" ? "FP32" : output.Datatype,
                         Shape = graph.IsRowByRow ? [-1, .. output.Shape.Skip(1)] : output.Shape,
                         Column = null,
- Auxiliary = true,
+                        Auxiliary = true,
                     }
                 ),
             ],
