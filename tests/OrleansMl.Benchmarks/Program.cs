@@ -20,6 +20,7 @@ return await BenchCommand.RunAsync(
     new Dictionary<string, Func<BenchOptions, CancellationToken, Task<BenchReport>>>
     {
         ["training"] = TrainingBench.RunAsync,
+        ["graphs"] = GraphsBench.RunAsync,
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
         ["overhead"] = OverheadBench.RunAsync,
@@ -54,6 +55,7 @@ return await BenchCommand.RunAsync(
     new Dictionary<string, Func<string[], int>>
     {
         ["training"] = TrainingChild.Run,
+        [GraphsChild.Name] = GraphsChild.Run,
         [AggregationChild.Name] = AggregationChild.Run,
         [LoadCycles.Name] = LoadCycles.Run,
         ["serving-peer"] = ServingPeer.Run,

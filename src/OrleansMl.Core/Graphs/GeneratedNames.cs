@@ -9,7 +9,7 @@ internal static partial class GeneratedNames
     public static bool IsGenerated(string name) => Generated().IsMatch(name);
 
     [GeneratedRegex(
-        @"^(onnx::.*|/.*|\d+|(val|_v|ones|zeros|full|expand|view|t|transpose|permute|embedding|slice|unsqueeze|cat)(_\d+)?)(#\d+)?_*$",
+        @"^(onnx::.*|/.*|\d+|[a-z_]+_\d+|ones|zeros|full|expand|view|t|transpose|permute|embedding|slice|unsqueeze|cat|add|sub|mul|div)(#\d+)?$",
         RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking
     )]
     private static partial Regex Generated();

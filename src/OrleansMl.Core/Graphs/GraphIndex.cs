@@ -10,6 +10,7 @@ public sealed class GraphIndex
     private readonly Dictionary<string, TensorProto> _initializers = [];
     private readonly Dictionary<string, ValueInfoProto> _declared = [];
     private readonly ILookup<string, (NodeProto Node, int Input)> _uses;
+    private readonly Lazy<ILookup<string, (NodeProto Node, int Input)>> _directUses;
 
     /// <summary>Indexes a graph.</summary>
     /// <exception cref="InvalidDataException">Two nodes compute the same tensor.</exception>
@@ -37,6 +38,12 @@ public sealed class GraphIndex
                     .Select((name, input) => (Name: name, Use: (node, input)))
             )
             .ToLookup(pair => pair.Name, pair => pair.Use);
+        _directUses = new(() =>
+            graph
+                .Node.SelectMany(OnnxNodes.WithNested)
+                .SelectMany(node => node.Input.Select((name, input) => (Name: name, Use: (node, input))))
+                .ToLookup(pair => pair.Name, pair => pair.Use)
+        );
     }
 
     /// <summary>The names of all tensors.</summary>
@@ -99,4 +106,7 @@ public sealed class GraphIndex
             }
         }
     }
+
+    /// <summary>Returns the nodes that have a tensor as an input, including those inside subgraphs.</summary>
+    internal IEnumerable<(NodeProto Node, int Input)> DirectUsesOf(string tensor) => _directUses.Value[tensor];
 }

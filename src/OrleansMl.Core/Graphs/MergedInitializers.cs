@@ -23,6 +23,7 @@ internal static class MergedInitializers
 
         var index = new GraphIndex(graph);
         HashSet<string> names = [.. index.Names];
+        var suffix = 0;
         foreach (
             var tensor in graph.Initializer.Where(tensor => MayBeMerged(model, tensor)).ToList()
         )
@@ -39,10 +40,11 @@ internal static class MergedInitializers
                 .GroupBy(use => OwnerOf(use.Item) ?? $"{tensor.Name}#{use.Index}", use => use.Item);
             foreach (var owner in owners.OrderBy(owner => owner.Key != tensor.Name).Skip(1))
             {
-                var copy = tensor.Clone();
-                copy.Name = owner.Key;
+                // The copy of a placeholder, such as the scale of a normalization without parameters, must not look like a parameter.
+                var stem = GeneratedNames.IsGenerated(tensor.Name) ? tensor.Name : owner.Key;
+                var copy = tensor.Alias(stem);
                 while (!names.Add(copy.Name))
-                    copy.Name += "_";
+                    copy.Name = $"{stem}#{++suffix}";
 
                 graph.Initializer.Add(copy);
                 foreach (var (node, input) in owner)
@@ -57,16 +59,12 @@ internal static class MergedInitializers
         var index = new GraphIndex(model.Graph);
         HashSet<string> outputs = [.. model.Graph.Output.Select(output => output.Name)];
         foreach (var alias in model.Graph.Node.Where(IsAlias))
-        {
-            var copy = index.InitializerOf(alias.Input[0])!.Clone();
-            copy.Name = alias.Output[0];
-            model.Graph.Initializer.Add(copy);
-        }
+            model.Graph.Initializer.Add(index.InitializerOf(alias.Input[0])!.Alias(alias.Output[0]));
         model.Graph.Node.RemoveWhere(IsAlias);
 
         bool IsAlias(NodeProto node) =>
             node is { OpType: "Identity", Input: [var source], Output: [var name] }
-            && index.InitializerOf(source) is not null
+            && index.InitializerOf(source)?.Type().IsFloat() == true
             && !model.Literals.Contains(source)
             && !outputs.Contains(name);
     }
@@ -77,7 +75,7 @@ internal static class MergedInitializers
         && tensor.Elements() is > 0 and <= MaxElements
         && !model.Literals.Contains(tensor.Name);
 
-    // Vectors also become equal when a layer is copied, as in nn.TransformerEncoder, and authors hardly ever tie them.
+    // Weights also become equal when a layer is copied, as in nn.TransformerEncoder. Authors hardly ever tie vectors.
     private static bool WasMerged(
         OnnxModel model,
         TensorProto tensor,
@@ -86,8 +84,15 @@ internal static class MergedInitializers
     {
         var values = model.ReadFloats(tensor);
         return !values.AsSpan().ContainsAnyExcept(values[0])
-            || (tensor.Dims.Count == 1 && uses.TrueForAll(use => OwnerOf(use) is not null));
+            || (uses.TrueForAll(use => OwnerOf(use) is not null) && (tensor.Dims.Count == 1 || AreCopiesOfOneLayer(uses)));
     }
+
+    /// <summary>Returns whether the owners differ only in the number of a block, as <c>layers.0.linear</c> and <c>layers.1.linear</c> do.</summary>
+    private static bool AreCopiesOfOneLayer(List<(NodeProto Node, int Input)> uses) =>
+        uses.Select(use => NodeScopes.Of(use.Node).Split('.'))
+            .Select(parts => string.Join('.', parts.Where((part, i) => i == parts.Length - 1 || !part.All(char.IsAsciiDigit))))
+            .Distinct()
+            .Count() == 1;
 
     private static string? OwnerOf((NodeProto Node, int Input) use) =>
         NodeScopes.Of(use.Node) is { Length: > 0 } scope

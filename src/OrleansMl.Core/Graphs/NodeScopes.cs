@@ -34,6 +34,14 @@ internal static class NodeScopes
             next?.StartsWith($"{part}.", StringComparison.Ordinal) ?? false;
     }
 
+    /// <summary>Returns the module's path without the suffix, such as <c>_1</c>, that the TorchScript exporter adds to a repeated call.</summary>
+    public static string OfFirstCall(NodeProto node)
+    {
+        var scope = Of(node);
+        var stem = scope.AsSpan().TrimEnd("0123456789");
+        return !IsFromDynamo(node) && stem.Length < scope.Length && stem is [.. var module, '_'] ? module.ToString() : scope;
+    }
+
     /// <summary>Returns the name that PyTorch gives to a parameter at an input of a node.</summary>
     public static string RoleOf(NodeProto node, int input) =>
         (node.OpType, input) switch

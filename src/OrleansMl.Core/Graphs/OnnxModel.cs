@@ -142,6 +142,26 @@ public sealed class OnnxModel
             );
     }
 
+    /// <summary>Returns the elements of a floating-point tensor at some row-major positions.</summary>
+    internal float[] SampleFloats(TensorProto tensor, IEnumerable<long> positions)
+    {
+        LengthOf(tensor);
+        var stored = StoredData.Of(tensor);
+        var type = stored?.Type ?? tensor.Type();
+        var (element, value) = (new byte[type.Size()], new float[1]);
+        using Stream source = stored is null ? new MemoryStream(ReadBytes(tensor)) : File.OpenRead(_path);
+        return
+        [
+            .. positions.Select(position =>
+            {
+                source.Position = (stored?.Offset ?? 0) + (position * element.Length);
+                source.ReadExactly(element);
+                TensorProtos.ToFloats(type, element, value);
+                return value[0];
+            }),
+        ];
+    }
+
     /// <summary>Returns the bytes of a large tensor as they are written.</summary>
     internal byte[] ReadStored(TensorProto tensor, StoredData stored)
     {

@@ -10,19 +10,23 @@ namespace OrleansMl.Core.Graphs;
 /// </summary>
 internal sealed class OnnxStructure
 {
-    /// <summary>The most bytes of nodes, attributes and small tensors.</summary>
+    /// <summary>The most bytes of nodes, attributes and small tensors, as estimated for their parsed form.</summary>
     public const int MaxBytes = 128 << 20;
 
     private const int MaxInlineBytes = 16 << 10;
 
-    /// <summary>Each string or message becomes an object, however few bytes it has.</summary>
-    private const int MaxObjects = 4_000_000;
+    // A field or a message takes memory however few bytes it has in the file.
+    private const int FieldBytes = 16;
+    private const int SmallObjectBytes = 48;
+    private const int LargeObjectBytes = 256;
+
+    /// <summary>The parser keeps unknown fields in a dictionary. ONNX defines none above this number.</summary>
+    private const int MaxKnownField = 32;
 
     private const int MaxDepth = 32;
 
     private readonly Stream _file;
     private long _bytes;
-    private int _objects;
 
     private OnnxStructure(Stream file) => _file = file;
 
@@ -38,6 +42,7 @@ internal sealed class OnnxStructure
         Type,
         TensorType,
         Shape,
+        Leaf,
     }
 
     /// <summary>Parses a file.</summary>
@@ -72,6 +77,10 @@ internal sealed class OnnxStructure
             (Message.Value, ValueInfoProto.TypeFieldNumber) => Message.Type,
             (Message.Type, TypeProto.TensorTypeFieldNumber) => Message.TensorType,
             (Message.TensorType, TypeProto.Types.Tensor.ShapeFieldNumber) => Message.Shape,
+            (Message.Model, ModelProto.OpsetImportFieldNumber or ModelProto.MetadataPropsFieldNumber)
+            or (Message.Node, NodeProto.MetadataPropsFieldNumber)
+            or (Message.Tensor, TensorProto.ExternalDataFieldNumber)
+            or (Message.Shape, TensorShapeProto.DimFieldNumber) => Message.Leaf,
             _ => Message.None,
         };
 
@@ -82,6 +91,16 @@ internal sealed class OnnxStructure
             is TensorProto.RawDataFieldNumber
                 or TensorProto.FloatDataFieldNumber
                 or TensorProto.DoubleDataFieldNumber;
+
+    /// <summary>Returns the bytes that each number of a packed list takes once parsed; 0 for other fields.</summary>
+    private static int PackedSizeOf(Message parent, int field) =>
+        (parent, field) switch
+        {
+            (Message.Tensor, TensorProto.Int32DataFieldNumber) => sizeof(int),
+            (Message.Tensor, TensorProto.DimsFieldNumber or TensorProto.Int64DataFieldNumber or TensorProto.Uint64DataFieldNumber)
+            or (Message.Attribute, AttributeProto.IntsFieldNumber) => sizeof(long),
+            _ => 0,
+        };
 
     private MemoryStream Copy(Message message, long end, int depth)
     {
@@ -94,6 +113,7 @@ internal sealed class OnnxStructure
             end,
             (field, wire, fieldEnd) =>
             {
+                Count(field is > 0 and <= MaxKnownField ? FieldBytes : LargeObjectBytes);
                 if (wire is ProtobufWire.Bytes)
                     CopyBytes(message, field, fieldEnd, depth, copy);
                 else
@@ -105,25 +125,19 @@ internal sealed class OnnxStructure
 
     private void CopyNumber(int field, ProtobufWire wire, long end, MemoryStream copy)
     {
-        var before = copy.Length;
         ProtobufFields.WriteKey(copy, field, wire);
         if (wire is ProtobufWire.Varint)
             ProtobufFields.WriteVarint(copy, (ulong)ProtobufFields.ReadVarint(_file));
         else
             copy.Write(ReadUntil(end));
-        Count(copy.Length - before);
     }
 
     private void CopyBytes(Message parent, int field, long end, int depth, MemoryStream copy)
     {
-        if (++_objects > MaxObjects)
-            throw new InvalidDataException(
-                $"it has more than {MaxObjects:N0} nodes, attributes and names."
-            );
-
         var length = end - _file.Position;
         if (IsTensorData(parent, field) && length > MaxInlineBytes)
         {
+            Count(LargeObjectBytes);
             var reference = new StoredData(_file.Position, length, Type: null).ToEntry();
             ProtobufFields.Write(
                 copy,
@@ -133,13 +147,22 @@ internal sealed class OnnxStructure
         }
         else if (ChildOf(parent, field) is not Message.None and var child)
         {
+            Count(child is Message.Graph or Message.Node or Message.Attribute or Message.Tensor ? LargeObjectBytes : SmallObjectBytes);
             using var inner = Copy(child, end, depth + 1);
+
+            // A reference into the file is trusted, so the file must not bring its own.
+            if (parent is Message.Tensor && StoredData.IsReference(StringStringEntryProto.Parser.ParseFrom(inner.ToArray())))
+                throw new InvalidDataException("a tensor has an invalid external data entry.");
+
             ProtobufFields.Write(copy, field, inner.GetBuffer().AsSpan(0, (int)inner.Length));
         }
         else
         {
             Count(length);
-            ProtobufFields.Write(copy, field, ReadUntil(end));
+            var bytes = ReadUntil(end);
+            if (PackedSizeOf(parent, field) is > 0 and var size)
+                Count(Math.Max(0, ((long)bytes.Count(part => part < 0x80) * size) - length));
+            ProtobufFields.Write(copy, field, bytes);
         }
     }
 

@@ -13,6 +13,9 @@ internal sealed class ParameterFinder
 
     private const int InspectedElements = 1 << 16;
 
+    /// <summary>Bounds the time that a graph can cost in which many constants share a long path.</summary>
+    private const int MaxVisits = 20_000_000;
+
     private static readonly string[] BufferWords = ["running_", "moving_", "mask", "inv_freq"];
 
     private readonly OnnxModel _model;
@@ -24,6 +27,8 @@ internal sealed class ParameterFinder
 
     /// <summary>The tensors that have passed through a layer with weights.</summary>
     private readonly HashSet<string> _hidden = [];
+
+    private long _visits;
 
     private ParameterFinder(OnnxModel model)
     {
@@ -37,8 +42,12 @@ internal sealed class ParameterFinder
                 && node.AllInputs().Any(_activations.Contains)
             )
                 _activations.UnionWith(node.Output);
-            if (node.AllInputs().Any(_hidden.Contains) || ReadsWeights(node))
+            if (node.AllInputs().Any(_hidden.Contains) || node.WithNested().Any(ReadsWeights))
                 _hidden.UnionWith(node.Output);
+
+            // What a loop body or a branch computes from its inputs counts as hidden.
+            foreach (var subgraph in node.WithNested().SelectMany(OnnxNodes.Subgraphs))
+                AddSubgraph(subgraph);
         }
     }
 
@@ -89,6 +98,16 @@ internal sealed class ParameterFinder
 
     private static bool IsUniform(float[] values) => !values.AsSpan().ContainsAnyExcept(values[0]);
 
+    private void AddSubgraph(GraphProto subgraph)
+    {
+        _activations.UnionWith(subgraph.Input.Select(input => input.Name));
+        foreach (var node in subgraph.Node.Where(node => node.Input.Any(_activations.Contains)))
+        {
+            _activations.UnionWith(node.Output);
+            _hidden.UnionWith(node.Output);
+        }
+    }
+
     private bool ReadsWeights(NodeProto node) =>
         IsWeightInput(node, 1)
         || IsNormalization(node)
@@ -133,12 +152,15 @@ internal sealed class ParameterFinder
         Queue<string> pending = new([name]);
         while (pending.TryDequeue(out var tensor))
         {
-            foreach (var (node, input) in _index.UsesOf(tensor))
+            foreach (var (node, input) in _index.DirectUsesOf(tensor))
             {
-                if (!Rearranges(node, input))
-                    uses.Add((node, input));
-                else
+                if ((_visits += node.Input.Count + node.Output.Count) > MaxVisits)
+                    throw new InvalidDataException("its constants pass through too many nodes to find its parameters.");
+
+                if (Rearranges(node, input))
                     node.Output.Where(seen.Add).ToList().ForEach(pending.Enqueue);
+                else if (node.OpType is not ("Shape" or "Size" or "CastLike"))
+                    uses.Add((node, input));
             }
         }
         return uses;
@@ -165,8 +187,18 @@ internal sealed class ParameterFinder
 
     private bool IsWeight(TensorProto tensor, NodeProto node, int input)
     {
-        if (HasParameterName(tensor.Name) || IsWeightInput(node, input))
+        if (HasParameterName(tensor.Name))
             return true;
+
+        if (tensor.Dims.Count == 0)
+            return false;
+
+        // Zeros can stand for an initial state, or for a missing bias. Rotary frequencies are multiplied with the positions.
+        if (IsWeightInput(node, input))
+        {
+            var mayBePlaceholder = input == 0 || (input > 1 && NodeScopes.IsFromDynamo(node));
+            return !(mayBePlaceholder && IsGeneratedFill(tensor)) && !(node.OpType is "MatMul" or "Einsum" && IsFrequencies(tensor));
+        }
 
         // A normalization without parameters is exported with ones and zeros, under generated names.
         if (IsNormalization(node))
@@ -182,7 +214,7 @@ internal sealed class ParameterFinder
 
     private bool IsElementwiseWeight(TensorProto tensor, NodeProto node)
     {
-        if (tensor.Dims.Count == 0 || IsBuffer(tensor))
+        if (IsBuffer(tensor))
             return false;
         if (
             node.OpType == "Add"
@@ -225,34 +257,45 @@ internal sealed class ParameterFinder
         if (Array.Exists(values, value => !(Math.Abs(value) < MaskValue)))
             return true;
 
-        // An embedding table may begin with the zeros of its padding token.
+        if (IsUniform(values))
+            return false;
+        if (Array.TrueForAll(values, float.IsInteger))
+            return true;
+
+        // An embedding table may begin with the zeros of its padding token. A table of sines continues with sin(1).
         var firstRow = values.Take((int)tensor.Dims[^1]).ToList();
-        return !IsUniform(values)
-            && firstRow.TrueForAll(value => value is 0 or 1)
-            && firstRow.Contains(1);
+        return firstRow.TrueForAll(value => value is 0 or 1)
+            && (firstRow.Contains(1) || Math.Abs(values.ElementAtOrDefault(firstRow.Count) - MathF.Sin(1)) < 1e-3);
     }
+
+    /// <summary>Recognizes a vector of rotary frequencies, which fall from 1.</summary>
+    private bool IsFrequencies(TensorProto tensor) =>
+        tensor.Name.Contains("inv_freq", StringComparison.Ordinal)
+        || (
+            tensor.Dims.Count(size => size > 1) <= 1
+            && _model.ReadFloats(tensor, InspectedElements) is [1, ..] values
+            && values.Zip(values.Skip(1)).All(pair => pair.First > pair.Second && pair.Second > 0)
+        );
 
     private string PathOf(string name, (NodeProto Node, int Input) use)
     {
-        if (!GeneratedNames.IsGenerated(name))
+        // The newer exporter names a bias that it folded from batch normalization after the layer's input.
+        var isFoldedBias = use.Input == 2 && name.EndsWith("_bias", StringComparison.Ordinal) && !name.Contains('.', StringComparison.Ordinal);
+        if (!isFoldedBias && !GeneratedNames.IsGenerated(name))
             return name;
 
         var role = NodeScopes.RoleOf(use.Node, use.Input);
-        var scope = NodeScopes.Of(use.Node) is { Length: > 0 } known
-            ? known
-            : ScopeOfSibling(use.Node);
-        return scope is null ? name : $"{scope}.{role}";
+        var scope = ScopeOfSibling(use.Node) ?? NodeScopes.Of(use.Node);
+        return scope.Length == 0 ? name : $"{scope}.{role}";
     }
 
     /// <summary>Returns the module of a layer's other parameter, whose name the exporter may have kept.</summary>
     private string? ScopeOfSibling(NodeProto node)
     {
-        var sums = node
-            .Output.SelectMany(_index.UsesOf)
+        var sums = (node.OpType == "MatMul" ? node.Output.Take(1) : []).SelectMany(_index.UsesOf)
             .Select(use => use.Node)
             .Where(next => next.OpType == "Add");
-        var sibling = node
-            .Input.Concat(sums.SelectMany(sum => sum.Input))
+        var sibling = (node.OpType == "Concat" ? [] : node.Input.AsEnumerable()).Concat(sums.Take(1).SelectMany(sum => sum.Input))
             .FirstOrDefault(HasParameterName);
         return sibling?[..sibling.LastIndexOf('.')];
     }

@@ -31,6 +31,9 @@ internal sealed record StoredData(long Offset, long Length, DataType? Type)
         throw new InvalidDataException($"the tensor '{tensor.Name}' is stored in another file.");
     }
 
+    /// <summary>Returns whether an entry of a tensor's <c>external_data</c> holds a position.</summary>
+    public static bool IsReference(StringStringEntryProto entry) => entry.Key == Key;
+
     /// <summary>Returns the position as an entry of a tensor's <c>external_data</c>.</summary>
     public StringStringEntryProto ToEntry() =>
         new() { Key = Key, Value = $"{Offset} {Length} {(int)(Type ?? 0)}" };

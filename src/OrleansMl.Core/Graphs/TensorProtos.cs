@@ -8,6 +8,8 @@ namespace OrleansMl.Core.Graphs;
 /// <summary>Creates ONNX tensors, and converts their elements.</summary>
 public static class TensorProtos
 {
+    private const int MaxRank = 32;
+
     /// <summary>Returns a tensor's element type.</summary>
     public static DataType Type(this TensorProto tensor) => (DataType)tensor.DataType;
 
@@ -15,6 +17,9 @@ public static class TensorProtos
     /// <exception cref="InvalidDataException">A dimension is negative, or the tensor is larger than an ONNX file.</exception>
     public static int Elements(this TensorProto tensor)
     {
+        if (tensor.Dims.Count > MaxRank)
+            throw new InvalidDataException($"the tensor '{tensor.Name}' has {tensor.Dims.Count:N0} dimensions, but at most {MaxRank} are supported.");
+
         var elements = tensor.Dims.Aggregate(1.0, (product, size) => product * size);
         return elements <= int.MaxValue && tensor.Dims.All(size => size >= 0)
             ? (int)elements
@@ -70,6 +75,23 @@ public static class TensorProtos
             ),
             _ => tensor.Int32Data.Select(value => (byte)value).ToArray(),
         };
+    }
+
+    /// <summary>Returns a numeric tensor under another name. The two share their elements, so that many copies take no more memory.</summary>
+    internal static TensorProto Alias(this TensorProto tensor, string name)
+    {
+        if (tensor.Elements() > 0 && tensor.RawData.IsEmpty && StoredData.Of(tensor) is null)
+        {
+            tensor.RawData = ByteString.CopyFrom(InlineBytes(tensor));
+            tensor.FloatData.Clear();
+            tensor.DoubleData.Clear();
+            tensor.Int32Data.Clear();
+        }
+
+        var alias = new TensorProto { Name = name, DataType = tensor.DataType, Dims = { tensor.Dims }, RawData = tensor.RawData };
+        if (StoredData.Of(tensor) is { } stored)
+            alias.ExternalData.Add(stored.ToEntry());
+        return alias;
     }
 
     /// <summary>Converts floating-point elements to FP32.</summary>

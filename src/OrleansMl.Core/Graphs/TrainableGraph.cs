@@ -22,6 +22,9 @@ public sealed class TrainableGraph
     /// <summary>From this version on, initializers need not be listed as inputs.</summary>
     private const int MinIrVersion = 4;
 
+    /// <summary>Each output costs a pass over the graph.</summary>
+    private const int MaxInspectedOutputs = 64;
+
     private TrainableGraph(OnnxModel model)
     {
         var graph = model.Graph;
@@ -30,6 +33,7 @@ public sealed class TrainableGraph
                 $"it has {graph.Node.Count:N0} nodes, but at most {MaxNodes:N0} can be trained."
             );
 
+        SubgraphWeights.Hoist(graph);
         HashSet<string> constants = [.. graph.Initializer.Select(tensor => tensor.Name)];
         graph.Input.RemoveWhere(input => constants.Contains(input.Name));
         model.Proto.IrVersion = Math.Max(model.Proto.IrVersion, MinIrVersion);
@@ -37,7 +41,10 @@ public sealed class TrainableGraph
 
         var declared = ReadDeclared(model);
         if (declared is null)
+        {
             MergedInitializers.Separate(model);
+            TiedWeights.Reunite(model);
+        }
         Parameters = ParameterFinder.Find(model, declared);
         NarrowDoubles(model, Parameters);
         (Model, Index) = (model, new GraphIndex(graph));
@@ -70,9 +77,9 @@ public sealed class TrainableGraph
     /// <summary>Returns why no output of the model can be trained, as a clause; null if one can.</summary>
     public string? FindObstacle()
     {
-        var obstacles = FloatOutputs.Select(output => FindObstacle([output])).ToList();
-        if (obstacles.Count > 0)
-            return obstacles.Contains(null) ? null : obstacles[0];
+        var obstacles = FloatOutputs.Take(MaxInspectedOutputs).Select(output => FindObstacle([output]));
+        if (FloatOutputs.Count > 0)
+            return obstacles.Contains(value: null) ? null : obstacles.First();
 
         return Model
                 .Graph.Node.Select(GraphSupport.FindObstacle)
@@ -91,6 +98,9 @@ public sealed class TrainableGraph
             return obstacle;
         if (Model.Opset < MinOpset)
             return $"it uses opset {Model.Opset}, but training needs opset {MinOpset} or later";
+
+        if (FindUnusableTensor(tensors) is { } unusable)
+            return unusable;
 
         var sizes = InputsOf(tensors).Select(input => input.Shape()?.FirstOrDefault() ?? -1);
         if (sizes.FirstOrDefault(size => size > 1) is > 1 and var batchSize)
@@ -178,9 +188,7 @@ public sealed class TrainableGraph
 
             var wide = $"{tensor.Name}/double";
             foreach (
-                var (node, input) in index
-                    .UsesOf(tensor.Name)
-                    .Where(use => use.Input < use.Node.Input.Count)
+                var (node, input) in index.DirectUsesOf(tensor.Name)
             )
                 node.Input[input] = wide;
 
@@ -203,6 +211,25 @@ public sealed class TrainableGraph
                 }
             );
         }
+    }
+
+    /// <summary>Returns why a tensor that is needed cannot be loaded, as a clause; null if all can.</summary>
+    private string? FindUnusableTensor(IReadOnlyList<string> tensors)
+    {
+        var inputs = Model.Graph.Input.ToLookup(input => input.Name, input => input.Type());
+        foreach (var name in ReadBy(tensors).Where(name => Index.ProducerOf(name) is null))
+        {
+            var initializer = Index.InitializerOf(name);
+            if (initializer is null && !inputs.Contains(name))
+                return $"its tensor '{name}' is neither an input nor computed";
+
+            var type = initializer?.Type() ?? inputs[name].First();
+            if (!GraphSupport.IsSupported(type))
+                return $"its tensor '{name}' has the element type {type}, which training does not support";
+            if (initializer is not null)
+                Model.LengthOf(initializer);
+        }
+        return null;
     }
 
     private HashSet<string> ReadBy(IReadOnlyList<string> tensors) =>

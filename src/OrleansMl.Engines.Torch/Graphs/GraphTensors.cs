@@ -88,6 +88,10 @@ internal static class GraphTensors
     public static Tensor Along(this Tensor vector, Tensor x, long axis) =>
         vector.reshape([.. x.AxesFrom(axis).Select(each => each == axis ? vector.numel() : 1)]);
 
+    /// <summary>Returns the slices along an axis. Unlike <c>unbind</c>, it works on the <c>lazy</c> device.</summary>
+    public static Tensor[] Unstack(this Tensor x, int axis = 0) =>
+        x.shape[axis] == 0 ? [] : Array.ConvertAll(x.split(1, axis), slice => slice.squeeze(axis));
+
     /// <summary>Formats a tensor's shape for a message.</summary>
     public static string DescribeShape(Tensor x) => Describe(x.shape);
 

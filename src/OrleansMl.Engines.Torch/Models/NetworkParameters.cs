@@ -10,7 +10,8 @@ internal sealed class NetworkParameters : IDisposable
 {
     private readonly Dictionary<string, NetworkParameter> _byName;
 
-    private NetworkParameters(IReadOnlyList<NetworkParameter> all)
+    /// <summary>Takes ownership of existing arrays.</summary>
+    public NetworkParameters(IReadOnlyList<NetworkParameter> all)
     {
         All = all;
         Trained = [.. all.Where(parameter => parameter.Spec.Trained)];

@@ -44,7 +44,7 @@ internal static class ControlOperators
             .Range(0, scanned)
             .Select(i =>
                 Orient("input", op[carried + i].movedim([Setting("input_axes", i)], [0]), i)
-                    .unbind()
+                    .Unstack()
             )
             .ToList();
         using var loop = new LoopState(op, [.. Enumerable.Range(0, carried).Select(op.Value)]);
@@ -68,7 +68,7 @@ internal static class ControlOperators
     {
         var (x, axis) = (op[0], op.Axis(0));
         if (!op.Has(1) && !op.Flag("keepdims", otherwise: true))
-            return [GraphValue.Sequence(x.unbind(axis))];
+            return [GraphValue.Sequence(x.Unstack(axis))];
         if (op.Has(1) && op.Value(1).Tensor.ndim > 0)
             return [GraphValue.Sequence(ShapeOperators.SplitInto(x, op.Integers(1), axis))];
 

@@ -8,6 +8,9 @@ namespace OrleansMl.Engines.Torch.Graphs.Operators;
 /// <summary>Convolutions and pooling in one to three dimensions.</summary>
 internal static class ConvolutionOperators
 {
+    /// <summary>The most channels that oneDNN's kernels process in one vector.</summary>
+    private const int ChannelBlock = 16;
+
     public static Tensor Conv(NodeCall op)
     {
         var (x, weight, bias) = (op.Lower(op[0]), op.Lower(op[1]), op.LowerOptional(2));
@@ -24,9 +27,11 @@ internal static class ConvolutionOperators
                 new long[pads.Length]
             );
 
-        return pads.Length switch
-        {
-            1 => F.conv1d(x, weight, bias, strides[0], pads[0], dilations[0], groups),
+        // oneDNN corrupts the heap in the gradient of a strided 1×1 convolution over a few channels that are stored last.
+        if (window.Kernel.Max() == 1 && pads.Max() == 0 && weight.shape[1] % ChannelBlock != 0)
+            (x, strides) = (Subsample(x, strides), window.Map(_ => 1));
+
+        return pads.Length switch { 1 => F.conv1d(x, weight, bias, strides[0], pads[0], dilations[0], groups),
             2 => F.conv2d(InFastestLayout(x), weight, bias, strides, pads, dilations, groups),
             _ => F.conv3d(x, weight, bias, strides, pads, dilations, groups),
         };
@@ -134,6 +139,9 @@ internal static class ConvolutionOperators
             );
         }
     }
+
+    private static Tensor Subsample(Tensor x, long[] strides) =>
+        strides.Index().Where(each => each.Item > 1).Aggregate(x, (kept, each) => kept.slice(each.Index + 2, 0, long.MaxValue, each.Item));
 
     private static long Groups(NodeCall op) =>
         op.Int("group", 1) is > 0 and var groups

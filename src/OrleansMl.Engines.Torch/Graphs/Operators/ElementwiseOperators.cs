@@ -126,7 +126,7 @@ internal static class ElementwiseOperators
         if (op.Opset < 11)
             return x.clamp(op.Float("min", float.MinValue), op.Float("max", float.MaxValue));
 
-        // Constant bounds, as in ReLU6, take one pass and have a cheaper gradient.
+        // Constant bounds, as in ReLU6, have a cheaper gradient. TorchSharp's hardtanh returns its input.
         if (
             x.is_floating_point()
             && op.Has(1)
@@ -135,7 +135,7 @@ internal static class ElementwiseOperators
             && op.IsNumber(2)
             && op.Number(1) < op.Number(2)
         )
-            return x.hardtanh(op.Number(1), op.Number(2));
+            return x.clamp(op.Number(1), op.Number(2));
 
         return op.Has(1) || op.Has(2) ? x.clamp(op.Optional(1), op.Optional(2)) : x;
     }

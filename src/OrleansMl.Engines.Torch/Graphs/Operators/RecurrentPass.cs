@@ -84,7 +84,7 @@ internal sealed class RecurrentPass
     /// <param name="cell">Computes the next states from the projected input and the current states.</param>
     public Tensor[] Unroll(Func<Tensor, Tensor[], Tensor[]> cell)
     {
-        var inputs = F.linear(_steps, _weight, _bias).unbind();
+        var inputs = F.linear(_steps, _weight, _bias).Unstack();
         var (outputs, states) = (new Tensor[inputs.Length], _initial);
         for (var i = 0; i < inputs.Length; i++)
         {
@@ -123,7 +123,7 @@ internal sealed class RecurrentPass
         Tensor[] arrays = [_weight, Recurrent, _bias, RecurrentBias];
         var buffer = cat([
             .. arrays
-                .Select(array => array.reshape(gateOrder.Length, -1).unbind())
+                .Select(array => array.reshape(gateOrder.Length, -1).Unstack())
                 .SelectMany(gates => gateOrder.Select(gate => gates[gate])),
         ]);
         var weights = buffer
