@@ -41,7 +41,9 @@ public sealed class GraphIndex
         _directUses = new(() =>
             graph
                 .Node.SelectMany(OnnxNodes.WithNested)
-                .SelectMany(node => node.Input.Select((name, input) => (Name: name, Use: (node, input))))
+                .SelectMany(node =>
+                    node.Input.Select((name, input) => (Name: name, Use: (node, input)))
+                )
                 .ToLookup(pair => pair.Name, pair => pair.Use)
         );
     }
@@ -108,5 +110,6 @@ public sealed class GraphIndex
     }
 
     /// <summary>Returns the nodes that have a tensor as an input, including those inside subgraphs.</summary>
-    internal IEnumerable<(NodeProto Node, int Input)> DirectUsesOf(string tensor) => _directUses.Value[tensor];
+    internal IEnumerable<(NodeProto Node, int Input)> DirectUsesOf(string tensor) =>
+        _directUses.Value[tensor];
 }

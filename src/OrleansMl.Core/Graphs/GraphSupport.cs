@@ -179,7 +179,10 @@ public static class GraphSupport
             return $"{node.Describe()} is not supported";
 
         // Only opset 8 has this optional first input.
-        if (node is { OpType: "Scan", Input: ["", ..] } || (node.OpType == "Scan" && node.Find("directions") is not null))
+        if (
+            node is { OpType: "Scan", Input: ["", ..] }
+            || (node.OpType == "Scan" && node.Find("directions") is not null)
+        )
             return $"{node.Describe()} is supported only from opset 9 on";
 
         return node.Attribute.FirstOrDefault(each => !IsSupported(node.OpType, each)) is { } found
@@ -207,7 +210,7 @@ public static class GraphSupport
             ("Pad", "mode") => text is "constant" or "reflect" or "edge" or "wrap",
             ("Resize" or "Upsample", "mode") => text is "nearest" or "linear" or "cubic",
             ("Resize", "coordinate_transformation_mode") => text is not "tf_crop_and_resize",
-            
+
             _ => true,
         };
     }

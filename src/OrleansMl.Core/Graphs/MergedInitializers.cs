@@ -59,7 +59,9 @@ internal static class MergedInitializers
         var index = new GraphIndex(model.Graph);
         HashSet<string> outputs = [.. model.Graph.Output.Select(output => output.Name)];
         foreach (var alias in model.Graph.Node.Where(IsAlias))
-            model.Graph.Initializer.Add(index.InitializerOf(alias.Input[0])!.Alias(alias.Output[0]));
+            model.Graph.Initializer.Add(
+                index.InitializerOf(alias.Input[0])!.Alias(alias.Output[0])
+            );
         model.Graph.Node.RemoveWhere(IsAlias);
 
         bool IsAlias(NodeProto node) =>
@@ -84,13 +86,21 @@ internal static class MergedInitializers
     {
         var values = model.ReadFloats(tensor);
         return !values.AsSpan().ContainsAnyExcept(values[0])
-            || (uses.TrueForAll(use => OwnerOf(use) is not null) && (tensor.Dims.Count == 1 || AreCopiesOfOneLayer(uses)));
+            || (
+                uses.TrueForAll(use => OwnerOf(use) is not null)
+                && (tensor.Dims.Count == 1 || AreCopiesOfOneLayer(uses))
+            );
     }
 
     /// <summary>Returns whether the owners differ only in the number of a block, as <c>layers.0.linear</c> and <c>layers.1.linear</c> do.</summary>
     private static bool AreCopiesOfOneLayer(List<(NodeProto Node, int Input)> uses) =>
         uses.Select(use => NodeScopes.Of(use.Node).Split('.'))
-            .Select(parts => string.Join('.', parts.Where((part, i) => i == parts.Length - 1 || !part.All(char.IsAsciiDigit))))
+            .Select(parts =>
+                string.Join(
+                    '.',
+                    parts.Where((part, i) => i == parts.Length - 1 || !part.All(char.IsAsciiDigit))
+                )
+            )
             .Distinct()
             .Count() == 1;
 

@@ -11,6 +11,23 @@ internal static class NodeScopes
     public static bool IsFromDynamo(NodeProto node) =>
         node.MetadataProps.Any(entry => entry.Key == DynamoKey);
 
+    /// <summary>Gives a <c>Gemm</c> that the exporter's optimizer rewrote, and left without a module, the one that its neighbors share.</summary>
+    public static void Restore(GraphProto graph)
+    {
+        var index = new GraphIndex(graph);
+        foreach (var node in graph.Node.Where(node => node.OpType == "Gemm" && !IsFromDynamo(node)))
+        {
+            if (
+                node is { Input: [var input, ..], Output: [var output, ..] }
+                && index.ProducerOf(input) is { } before
+                && index.UsesOf(output).FirstOrDefault().Node is { } after
+                && IsFromDynamo(before)
+                && Of(before) == Of(after)
+            )
+                node.MetadataProps.Add(before.MetadataProps.First(entry => entry.Key == DynamoKey));
+        }
+    }
+
     /// <summary>Returns the module's path, such as <c>layer1.0.conv1</c>; empty for the root module, or if it is unknown.</summary>
     public static string Of(NodeProto node)
     {
@@ -39,7 +56,9 @@ internal static class NodeScopes
     {
         var scope = Of(node);
         var stem = scope.AsSpan().TrimEnd("0123456789");
-        return !IsFromDynamo(node) && stem.Length < scope.Length && stem is [.. var module, '_'] ? module.ToString() : scope;
+        return !IsFromDynamo(node) && stem.Length < scope.Length && stem is [.. var module, '_']
+            ? module.ToString()
+            : scope;
     }
 
     /// <summary>Returns the name that PyTorch gives to a parameter at an input of a node.</summary>

@@ -149,7 +149,9 @@ public sealed class OnnxModel
         var stored = StoredData.Of(tensor);
         var type = stored?.Type ?? tensor.Type();
         var (element, value) = (new byte[type.Size()], new float[1]);
-        using Stream source = stored is null ? new MemoryStream(ReadBytes(tensor)) : File.OpenRead(_path);
+        using Stream source = stored is null
+            ? new MemoryStream(ReadBytes(tensor))
+            : File.OpenRead(_path);
         return
         [
             .. positions.Select(position =>

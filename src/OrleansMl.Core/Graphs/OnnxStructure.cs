@@ -77,9 +77,16 @@ internal sealed class OnnxStructure
             (Message.Value, ValueInfoProto.TypeFieldNumber) => Message.Type,
             (Message.Type, TypeProto.TensorTypeFieldNumber) => Message.TensorType,
             (Message.TensorType, TypeProto.Types.Tensor.ShapeFieldNumber) => Message.Shape,
-            (Message.Model, ModelProto.OpsetImportFieldNumber or ModelProto.MetadataPropsFieldNumber)
-            or (Message.Node, NodeProto.MetadataPropsFieldNumber)
-            or (Message.Tensor, TensorProto.ExternalDataFieldNumber)
+
+            (
+                Message.Model,
+                ModelProto.OpsetImportFieldNumber
+                    or ModelProto.MetadataPropsFieldNumber
+            )
+            or
+            (Message.Node, NodeProto.MetadataPropsFieldNumber)
+            or
+            (Message.Tensor, TensorProto.ExternalDataFieldNumber)
             or (Message.Shape, TensorShapeProto.DimFieldNumber) => Message.Leaf,
             _ => Message.None,
         };
@@ -97,7 +104,12 @@ internal sealed class OnnxStructure
         (parent, field) switch
         {
             (Message.Tensor, TensorProto.Int32DataFieldNumber) => sizeof(int),
-            (Message.Tensor, TensorProto.DimsFieldNumber or TensorProto.Int64DataFieldNumber or TensorProto.Uint64DataFieldNumber)
+            (
+                Message.Tensor,
+                TensorProto.DimsFieldNumber
+                    or TensorProto.Int64DataFieldNumber
+                    or TensorProto.Uint64DataFieldNumber
+            )
             or (Message.Attribute, AttributeProto.IntsFieldNumber) => sizeof(long),
             _ => 0,
         };
@@ -147,11 +159,18 @@ internal sealed class OnnxStructure
         }
         else if (ChildOf(parent, field) is not Message.None and var child)
         {
-            Count(child is Message.Graph or Message.Node or Message.Attribute or Message.Tensor ? LargeObjectBytes : SmallObjectBytes);
+            Count(
+                child is Message.Graph or Message.Node or Message.Attribute or Message.Tensor
+                    ? LargeObjectBytes
+                    : SmallObjectBytes
+            );
             using var inner = Copy(child, end, depth + 1);
 
             // A reference into the file is trusted, so the file must not bring its own.
-            if (parent is Message.Tensor && StoredData.IsReference(StringStringEntryProto.Parser.ParseFrom(inner.ToArray())))
+            if (
+                parent is Message.Tensor
+                && StoredData.IsReference(StringStringEntryProto.Parser.ParseFrom(inner.ToArray()))
+            )
                 throw new InvalidDataException("a tensor has an invalid external data entry.");
 
             ProtobufFields.Write(copy, field, inner.GetBuffer().AsSpan(0, (int)inner.Length));

@@ -16,7 +16,26 @@ internal sealed class ParameterFinder
     /// <summary>Bounds the time that a graph can cost in which many constants share a long path.</summary>
     private const int MaxVisits = 20_000_000;
 
-    private static readonly string[] BufferWords = ["running_", "moving_", "mask", "inv_freq"];
+    // The later ones come from weight and spectral normalization.
+    private static readonly string[] ParameterSuffixes =
+    [
+        ".weight",
+        ".bias",
+        ".weight_g",
+        ".weight_orig",
+        ".original",
+        ".original0",
+        ".original1",
+    ];
+
+    private static readonly string[] BufferWords =
+    [
+        "running_",
+        "moving_",
+        "mask",
+        "inv_freq",
+        "coords",
+    ];
 
     private readonly OnnxModel _model;
     private readonly GraphIndex _index;
@@ -80,8 +99,7 @@ internal sealed class ParameterFinder
     }
 
     private static bool HasParameterName(string name) =>
-        name.EndsWith(".weight", StringComparison.Ordinal)
-        || name.EndsWith(".bias", StringComparison.Ordinal);
+        Array.Exists(ParameterSuffixes, suffix => name.EndsWith(suffix, StringComparison.Ordinal));
 
     private static bool IsWeightInput(NodeProto node, int input) =>
         node.OpType switch
@@ -144,7 +162,7 @@ internal sealed class ParameterFinder
         return uses.Exists(use => IsWeight(tensor, use.Node, use.Input)) ? parameter : null;
     }
 
-    /// <summary>Returns the nodes that compute with a constant, after any nodes that only rearrange it.</summary>
+    /// <summary>Returns the nodes that compute with a constant, after any nodes that only rearrange or bound it.</summary>
     private List<(NodeProto Node, int Input)> UsesOf(string name)
     {
         List<(NodeProto, int)> uses = [];
@@ -155,7 +173,9 @@ internal sealed class ParameterFinder
             foreach (var (node, input) in _index.DirectUsesOf(tensor))
             {
                 if ((_visits += node.Input.Count + node.Output.Count) > MaxVisits)
-                    throw new InvalidDataException("its constants pass through too many nodes to find its parameters.");
+                    throw new InvalidDataException(
+                        "its constants pass through too many nodes to find its parameters."
+                    );
 
                 if (Rearranges(node, input))
                     node.Output.Where(seen.Add).ToList().ForEach(pending.Enqueue);
@@ -181,7 +201,9 @@ internal sealed class ParameterFinder
             or "Split"
             or "Expand"
             or "Tile" => input == 0,
-            "Concat" => !node.Input.Any(_activations.Contains),
+            // A learned scale is often kept in a range.
+            "Concat" or "Exp" or "Clip" or "Min" or "Sigmoid" or "Tanh" or "Softplus" =>
+                !node.Input.Any(_activations.Contains),
             _ => false,
         };
 
@@ -197,7 +219,8 @@ internal sealed class ParameterFinder
         if (IsWeightInput(node, input))
         {
             var mayBePlaceholder = input == 0 || (input > 1 && NodeScopes.IsFromDynamo(node));
-            return !(mayBePlaceholder && IsGeneratedFill(tensor)) && !(node.OpType is "MatMul" or "Einsum" && IsFrequencies(tensor));
+            return !(mayBePlaceholder && IsGeneratedFill(tensor))
+                && !(node.OpType is "MatMul" or "Einsum" && IsFrequencies(tensor));
         }
 
         // A normalization without parameters is exported with ones and zeros, under generated names.
@@ -265,7 +288,10 @@ internal sealed class ParameterFinder
         // An embedding table may begin with the zeros of its padding token. A table of sines continues with sin(1).
         var firstRow = values.Take((int)tensor.Dims[^1]).ToList();
         return firstRow.TrueForAll(value => value is 0 or 1)
-            && (firstRow.Contains(1) || Math.Abs(values.ElementAtOrDefault(firstRow.Count) - MathF.Sin(1)) < 1e-3);
+            && (
+                firstRow.Contains(1)
+                || Math.Abs(values.ElementAtOrDefault(firstRow.Count) - MathF.Sin(1)) < 1e-3
+            );
     }
 
     /// <summary>Recognizes a vector of rotary frequencies, which fall from 1.</summary>
@@ -280,7 +306,10 @@ internal sealed class ParameterFinder
     private string PathOf(string name, (NodeProto Node, int Input) use)
     {
         // The newer exporter names a bias that it folded from batch normalization after the layer's input.
-        var isFoldedBias = use.Input == 2 && name.EndsWith("_bias", StringComparison.Ordinal) && !name.Contains('.', StringComparison.Ordinal);
+        var isFoldedBias =
+            use.Input == 2
+            && name.EndsWith("_bias", StringComparison.Ordinal)
+            && !name.Contains('.', StringComparison.Ordinal);
         if (!isFoldedBias && !GeneratedNames.IsGenerated(name))
             return name;
 
@@ -292,10 +321,12 @@ internal sealed class ParameterFinder
     /// <summary>Returns the module of a layer's other parameter, whose name the exporter may have kept.</summary>
     private string? ScopeOfSibling(NodeProto node)
     {
-        var sums = (node.OpType == "MatMul" ? node.Output.Take(1) : []).SelectMany(_index.UsesOf)
+        var sums = (node.OpType == "MatMul" ? node.Output.Take(1) : [])
+            .SelectMany(_index.UsesOf)
             .Select(use => use.Node)
             .Where(next => next.OpType == "Add");
-        var sibling = (node.OpType == "Concat" ? [] : node.Input.AsEnumerable()).Concat(sums.Take(1).SelectMany(sum => sum.Input))
+        var sibling = (node.OpType == "Concat" ? [] : node.Input.AsEnumerable())
+            .Concat(sums.Take(1).SelectMany(sum => sum.Input))
             .FirstOrDefault(HasParameterName);
         return sibling?[..sibling.LastIndexOf('.')];
     }

@@ -18,7 +18,9 @@ public static class TensorProtos
     public static int Elements(this TensorProto tensor)
     {
         if (tensor.Dims.Count > MaxRank)
-            throw new InvalidDataException($"the tensor '{tensor.Name}' has {tensor.Dims.Count:N0} dimensions, but at most {MaxRank} are supported.");
+            throw new InvalidDataException(
+                $"the tensor '{tensor.Name}' has {tensor.Dims.Count:N0} dimensions, but at most {MaxRank} are supported."
+            );
 
         var elements = tensor.Dims.Aggregate(1.0, (product, size) => product * size);
         return elements <= int.MaxValue && tensor.Dims.All(size => size >= 0)
@@ -88,7 +90,13 @@ public static class TensorProtos
             tensor.Int32Data.Clear();
         }
 
-        var alias = new TensorProto { Name = name, DataType = tensor.DataType, Dims = { tensor.Dims }, RawData = tensor.RawData };
+        var alias = new TensorProto
+        {
+            Name = name,
+            DataType = tensor.DataType,
+            Dims = { tensor.Dims },
+            RawData = tensor.RawData,
+        };
         if (StoredData.Of(tensor) is { } stored)
             alias.ExternalData.Add(stored.ToEntry());
         return alias;

@@ -17,18 +17,38 @@ internal static class TiedWeights
         var index = new GraphIndex(model.Graph);
         HashSet<string> outputs = [.. model.Graph.Output.Select(output => output.Name)];
         var weights = model
-            .Graph.Initializer.Where(tensor => tensor.Type().IsFloat() && tensor.Elements() > 1 && !model.Literals.Contains(tensor.Name) && !outputs.Contains(tensor.Name))
+            .Graph.Initializer.Where(tensor =>
+                tensor.Type().IsFloat()
+                && tensor.Elements() > 1
+                && !model.Literals.Contains(tensor.Name)
+                && !outputs.Contains(tensor.Name)
+            )
             .ToLookup(tensor => GeneratedNames.IsGenerated(tensor.Name));
 
         HashSet<string> replaced = [];
-        var calls = weights[true].GroupBy(tensor => (Owner: OwnerOf(index, tensor), Shape: string.Join(',', tensor.Dims)));
-        foreach (var owned in calls.Where(group => group.Key.Owner is not null && group.Skip(1).Any()))
+        var calls = weights[true]
+            .GroupBy(tensor =>
+                (Owner: OwnerOf(index, tensor), Shape: string.Join(',', tensor.Dims))
+            );
+        foreach (
+            var owned in calls.Where(group => group.Key.Owner is not null && group.Skip(1).Any())
+        )
         {
-            foreach (var equal in owned.GroupBy(tensor => Fingerprint(model, tensor)).Where(group => group.Key is not null))
-                replaced.UnionWith(equal.Skip(1).Select(copy => Redirect(index, copy, equal.First())));
+            foreach (
+                var equal in owned
+                    .GroupBy(tensor => Fingerprint(model, tensor))
+                    .Where(group => group.Key is not null)
+            )
+                replaced.UnionWith(
+                    equal.Skip(1).Select(copy => Redirect(index, copy, equal.First()))
+                );
         }
 
-        var transposes = FindTransposes(model, weights[false], weights[true].Where(tensor => !replaced.Contains(tensor.Name)));
+        var transposes = FindTransposes(
+            model,
+            weights[false],
+            weights[true].Where(tensor => !replaced.Contains(tensor.Name))
+        );
         replaced.UnionWith(transposes.Select(node => node.Output[0]));
         model.Graph.Initializer.RemoveWhere(tensor => replaced.Contains(tensor.Name));
         transposes.AddRange(model.Graph.Node);
@@ -52,18 +72,36 @@ internal static class TiedWeights
     }
 
     /// <summary>Returns a node for each folded matrix that is the transpose of a named one.</summary>
-    private static List<NodeProto> FindTransposes(OnnxModel model, IEnumerable<TensorProto> named, IEnumerable<TensorProto> folded)
+    private static List<NodeProto> FindTransposes(
+        OnnxModel model,
+        IEnumerable<TensorProto> named,
+        IEnumerable<TensorProto> folded
+    )
     {
-        var candidates = folded.Where(tensor => tensor.Dims.Count == 2).ToLookup(tensor => (tensor.Dims[1], tensor.Dims[0]));
-        var shapes = named.Where(tensor => tensor.Dims.Count == 2).GroupBy(tensor => (tensor.Dims[0], tensor.Dims[1]));
+        var candidates = folded
+            .Where(tensor => tensor.Dims.Count == 2)
+            .ToLookup(tensor => (tensor.Dims[1], tensor.Dims[0]));
+        var shapes = named
+            .Where(tensor => tensor.Dims.Count == 2)
+            .GroupBy(tensor => (tensor.Dims[0], tensor.Dims[1]));
         List<NodeProto> nodes = [];
         foreach (var originals in shapes.Where(group => candidates.Contains(group.Key)))
         {
             var byValues = originals.ToLookup(tensor => Fingerprint(model, tensor));
             foreach (var copy in candidates[originals.Key])
             {
-                if (Fingerprint(model, copy, transposes: true) is { } values && byValues[values].ToList() is [var original])
-                    nodes.Add(new NodeProto { OpType = "Transpose", Input = { original.Name }, Output = { copy.Name } });
+                if (
+                    Fingerprint(model, copy, transposes: true) is { } values
+                    && byValues[values].ToList() is [var original]
+                )
+                    nodes.Add(
+                        new NodeProto
+                        {
+                            OpType = "Transpose",
+                            Input = { original.Name },
+                            Output = { copy.Name },
+                        }
+                    );
             }
         }
         return nodes;
@@ -75,7 +113,12 @@ internal static class TiedWeights
         var (elements, rows) = (tensor.Elements(), tensor.Dims[0]);
         var count = Math.Min(Samples, elements);
         var positions = Enumerable.Range(0, count).Select(i => i * (elements - 1L) / (count - 1));
-        var values = model.SampleFloats(tensor, transposes ? positions.Select(at => (at % rows * tensor.Dims[1]) + (at / rows)) : positions);
+        var values = model.SampleFloats(
+            tensor,
+            transposes
+                ? positions.Select(at => (at % rows * tensor.Dims[1]) + (at / rows))
+                : positions
+        );
         return values.Distinct().Count() > count / 2 ? string.Join(' ', values) : null;
     }
 }

@@ -42,6 +42,7 @@ public sealed class TrainableGraph
         var declared = ReadDeclared(model);
         if (declared is null)
         {
+            NodeScopes.Restore(graph);
             MergedInitializers.Separate(model);
             TiedWeights.Reunite(model);
         }
@@ -77,7 +78,9 @@ public sealed class TrainableGraph
     /// <summary>Returns why no output of the model can be trained, as a clause; null if one can.</summary>
     public string? FindObstacle()
     {
-        var obstacles = FloatOutputs.Take(MaxInspectedOutputs).Select(output => FindObstacle([output]));
+        var obstacles = FloatOutputs
+            .Take(MaxInspectedOutputs)
+            .Select(output => FindObstacle([output]));
         if (FloatOutputs.Count > 0)
             return obstacles.Contains(value: null) ? null : obstacles.First();
 
@@ -187,9 +190,7 @@ public sealed class TrainableGraph
                 continue;
 
             var wide = $"{tensor.Name}/double";
-            foreach (
-                var (node, input) in index.DirectUsesOf(tensor.Name)
-            )
+            foreach (var (node, input) in index.DirectUsesOf(tensor.Name))
                 node.Input[input] = wide;
 
             model.ConvertToFloat(tensor);

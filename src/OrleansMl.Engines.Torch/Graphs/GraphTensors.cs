@@ -88,9 +88,28 @@ internal static class GraphTensors
     public static Tensor Along(this Tensor vector, Tensor x, long axis) =>
         vector.reshape([.. x.AxesFrom(axis).Select(each => each == axis ? vector.numel() : 1)]);
 
-    /// <summary>Returns the slices along an axis. Unlike <c>unbind</c>, it works on the <c>lazy</c> device.</summary>
+    /// <summary>Splits an axis into parts of the given sizes.</summary>
+    public static Tensor[] SplitInto(this Tensor x, long[] sizes, int axis)
+    {
+        if (sizes.Sum() != x.shape[axis] || Array.Exists(sizes, size => size < 0))
+            throw new InvalidInputException(
+                $"The sizes {Describe(sizes)} do not add up to {x.shape[axis]}."
+            );
+
+        if (sizes.Length > 0 && x.device_type is DeviceType.CPU or DeviceType.CUDA)
+            return x.split(sizes, axis);
+
+        // The lazy device cannot split. Slices are equivalent, but each one's gradient has the size of the whole tensor.
+        return [.. sizes.Select((size, part) => x.narrow(axis, sizes[..part].Sum(), size))];
+    }
+
+    /// <summary>Splits an axis into equal parts.</summary>
+    public static Tensor[] Chunks(this Tensor x, int count, int axis = 0) =>
+        x.SplitInto([.. Enumerable.Range(0, count).Select(_ => x.shape[axis] / count)], axis);
+
+    /// <summary>Returns the slices along an axis, without that axis.</summary>
     public static Tensor[] Unstack(this Tensor x, int axis = 0) =>
-        x.shape[axis] == 0 ? [] : Array.ConvertAll(x.split(1, axis), slice => slice.squeeze(axis));
+        Array.ConvertAll(x.Chunks((int)x.shape[axis], axis), slice => slice.squeeze(axis));
 
     /// <summary>Formats a tensor's shape for a message.</summary>
     public static string DescribeShape(Tensor x) => Describe(x.shape);

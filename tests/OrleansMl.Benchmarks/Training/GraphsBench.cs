@@ -16,12 +16,23 @@ internal static class GraphsBench
     private const double MaxMemory = 1.25;
 
     /// <summary>Measures both models, or the one that <c>--only</c> selects.</summary>
-    public static Task<BenchReport> RunAsync(BenchOptions options, CancellationToken cancellationToken) =>
+    public static Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    ) =>
         ReportsBench.RunPartsAsync(
             new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal)
             {
-                ["resnet"] = (_, folder, _) => CompareAsync(options, "resnet", "ResNet-18", folder, cancellationToken),
-                ["bert"] = (_, folder, _) => CompareAsync(options, "bert", "BERT, 6 layers of 384", folder, cancellationToken),
+                ["resnet"] = (_, folder, _) =>
+                    CompareAsync(options, "resnet", "ResNet-18", folder, cancellationToken),
+                ["bert"] = (_, folder, _) =>
+                    CompareAsync(
+                        options,
+                        "bert",
+                        "BERT, 6 layers of 384",
+                        folder,
+                        cancellationToken
+                    ),
             },
             options,
             cancellationToken
@@ -35,10 +46,23 @@ internal static class GraphsBench
         CancellationToken cancellationToken
     )
     {
-        if (await PythonPeer.FindProblemAsync(options, ["torchvision", "transformers", "onnx"], cancellationToken) is { } problem)
+        if (
+            await PythonPeer.FindProblemAsync(
+                options,
+                ["torchvision", "transformers", "onnx"],
+                cancellationToken
+            ) is
+            { } problem
+        )
             return [BenchRow.Skipped(title, problem)];
 
-        string[] arguments = [model, Path.Combine(folder, "model.onnx"), $"{options.Scaled(BatchSize, min: 2)}", $"{options.Scaled(Steps)}"];
+        string[] arguments =
+        [
+            model,
+            Path.Combine(folder, "model.onnx"),
+            $"{options.Scaled(BatchSize, min: 2)}",
+            $"{options.Scaled(Steps)}",
+        ];
         var exported = await RunPeerAsync("export");
         List<JsonElement> ours = [];
         List<JsonElement> theirs = [];
@@ -46,14 +70,22 @@ internal static class GraphsBench
         {
             if (round % 2 == 0)
                 theirs.Add(await RunPeerAsync("train"));
-            ours.Add(await Measurement.RunSelfAsync([GraphsChild.Name, .. arguments], TrainingBench.WorkerEnvironment, cancellationToken));
+            ours.Add(
+                await Measurement.RunSelfAsync(
+                    [GraphsChild.Name, .. arguments],
+                    TrainingBench.WorkerEnvironment,
+                    cancellationToken
+                )
+            );
             if (round % 2 == 1)
                 theirs.Add(await RunPeerAsync("train"));
         }
 
         var (trained, expected) = (Read(ours[0], "parameters"), Read(exported, "parameters"));
         if (trained != expected)
-            throw new InvalidOperationException($"The graph trained {trained:N0} parameters, but the module has {expected:N0}.");
+            throw new InvalidOperationException(
+                $"The graph trained {trained:N0} parameters, but the module has {expected:N0}."
+            );
 
         return
         [
@@ -82,5 +114,6 @@ internal static class GraphsBench
             );
     }
 
-    private static double Read(JsonElement result, string key) => result.GetProperty(key).GetDouble();
+    private static double Read(JsonElement result, string key) =>
+        result.GetProperty(key).GetDouble();
 }

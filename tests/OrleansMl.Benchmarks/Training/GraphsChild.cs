@@ -35,15 +35,23 @@ internal static class GraphsChild
         var idle = Environment.WorkingSet;
 
         var graph = TrainableGraph.Read(args[1]);
-        using var parameters = new NetworkParameters([.. graph.Parameters.Select(parameter => Load(graph, parameter))]);
+        using var parameters = new NetworkParameters([
+            .. graph.Parameters.Select(parameter => Load(graph, parameter)),
+        ]);
         using var compiled = CompiledGraph.Compile(
             graph.Model,
             [.. graph.Model.Graph.Input.Select(input => input.Name)],
             graph.FloatOutputs,
-            parameters.All.ToDictionary(parameter => parameter.Spec.Name, parameter => parameter.Tensor),
+            parameters.All.ToDictionary(
+                parameter => parameter.Spec.Name,
+                parameter => parameter.Tensor
+            ),
             torch.CPU
         );
-        var config = new TrainerConfig { Optimizer = new OptimizerConfig { Kind = OptimizerKind.AdamW, WeightDecay = 0.01 } };
+        var config = new TrainerConfig
+        {
+            Optimizer = new OptimizerConfig { Kind = OptimizerKind.AdamW, WeightDecay = 0.01 },
+        };
         using var optimizer = Optimizer.Create(config, parameters, torch.CPU);
         var (inputs, targets) = (InputsOf(args[0], batch), torch.randint(Classes, [batch]));
 
@@ -54,7 +62,9 @@ internal static class GraphsChild
                 start = Environment.CpuUsage.TotalTime;
 
             using var stepScope = torch.NewDisposeScope();
-            torch.nn.functional.cross_entropy(compiled.Run(inputs, training: true)[0], targets).backward();
+            torch
+                .nn.functional.cross_entropy(compiled.Run(inputs, training: true)[0], targets)
+                .backward();
             optimizer.Step(1e-4, step + 1);
         }
 
@@ -66,7 +76,6 @@ internal static class GraphsChild
             ["peak"] = self.PeakWorkingSet64 / Mebibyte,
             ["growth"] = (self.PeakWorkingSet64 - idle) / Mebibyte,
             ["parameters"] = parameters.Trained.Sum(parameter => parameter.Spec.Elements),
-            ["estimate"] = compiled.MeasureActivationBytes(inputs) / Mebibyte, //SCRATCH
         };
         Console.WriteLine(JsonSerializer.Serialize(result));
         return 0;
@@ -76,7 +85,10 @@ internal static class GraphsChild
     {
         var isTrained = parameter.StatisticOf is null;
         var tensor = GraphTensors.Load(graph.Model, graph.Index.InitializerOf(parameter.Name)!);
-        return new NetworkParameter(new ParameterSpec(parameter.Name, parameter.Shape, isTrained), tensor.requires_grad_(isTrained));
+        return new NetworkParameter(
+            new ParameterSpec(parameter.Name, parameter.Shape, isTrained),
+            tensor.requires_grad_(isTrained)
+        );
     }
 
     private static torch.Tensor[] InputsOf(string model, int batch)

@@ -14,7 +14,10 @@ internal static class TrainingBench
     private const int MinSteps = 3;
 
     /// <summary>As WorkerLauncher sets it.</summary>
-    public static readonly IReadOnlyDictionary<string, string> WorkerEnvironment = new Dictionary<string, string>
+    public static readonly IReadOnlyDictionary<string, string> WorkerEnvironment = new Dictionary<
+        string,
+        string
+    >
     {
         ["OMP_NUM_THREADS"] = "1",
         ["MKL_NUM_THREADS"] = "1",

@@ -40,16 +40,29 @@ public sealed class BackendNodeTests
         var device = onStrictDevice ? StrictDevice.Open() : CPU;
         List<string> failures = [];
         var passed = 0;
-        foreach (var folder in Directory.GetDirectories(Path.Combine(package, "backend", "test", "data", "node")).Order())
+        foreach (
+            var folder in Directory
+                .GetDirectories(Path.Combine(package, "backend", "test", "data", "node"))
+                .Order()
+        )
         {
             var name = Path.GetFileName(folder);
             var model = OnnxModel.Read(Path.Combine(folder, "model.onnx"));
 
             // An expanded test repeats another with the operator's function body, which is slow on the stand-in.
-            if (!IsSupported(model) || Excluded.Any(name.Contains) || (onStrictDevice && name.Contains("expanded", StringComparison.Ordinal)))
+            if (
+                !IsSupported(model)
+                || Excluded.Any(name.Contains)
+                || (onStrictDevice && name.Contains("expanded", StringComparison.Ordinal))
+            )
                 continue;
 
-            if (Record.Exception(() => Check(model, Path.Combine(folder, "test_data_set_0"), device)) is { } error)
+            if (
+                Record.Exception(() =>
+                    Check(model, Path.Combine(folder, "test_data_set_0"), device)
+                ) is
+                { } error
+            )
                 failures.Add($"{name}: {error.Message.ReplaceLineEndings(" ")}");
             else
                 passed++;
@@ -64,7 +77,9 @@ public sealed class BackendNodeTests
     private static bool IsSupported(OnnxModel model) =>
         model.Opset >= TrainableGraph.MinOpset
         && model.Graph.Node.All(node => GraphSupport.FindObstacle(node) is null)
-        && model.Graph.Input.Concat(model.Graph.Output).Select(value => value.Type())
+        && model
+            .Graph.Input.Concat(model.Graph.Output)
+            .Select(value => value.Type())
             .All(type => GraphSupport.IsSupported(type) && !(type.IsFloat() && type.Size() == 2));
 
     private static void Check(OnnxModel model, string data, Device device)
@@ -79,7 +94,10 @@ public sealed class BackendNodeTests
         );
 
         // Only the first input is on the device, so each operator must move the others there.
-        var outputs = compiled.Run([.. model.Graph.Input.Select((_, i) => Load($"input_{i}").to(i == 0 ? device : CPU))], training: false);
+        var outputs = compiled.Run(
+            [.. model.Graph.Input.Select((_, i) => Load($"input_{i}").to(i == 0 ? device : CPU))],
+            training: false
+        );
 
         foreach (var (i, output) in outputs.Index())
         {
@@ -87,12 +105,17 @@ public sealed class BackendNodeTests
             Assert.Equal(expected.dtype, actual.dtype);
             Assert.Equal(expected.shape, actual.shape);
             Assert.True(
-                actual.is_floating_point() ? actual.allclose(expected, rtol: 1e-3, atol: 1e-5, equal_nan: true) : actual.eq(expected).all().item<bool>(),
+                actual.is_floating_point()
+                    ? actual.allclose(expected, rtol: 1e-3, atol: 1e-5, equal_nan: true)
+                    : actual.eq(expected).all().item<bool>(),
                 $"Output {i} differs."
             );
         }
 
         Tensor Load(string name) =>
-            GraphTensors.Load(model, TensorProto.Parser.ParseFrom(File.ReadAllBytes(Path.Combine(data, $"{name}.pb"))));
+            GraphTensors.Load(
+                model,
+                TensorProto.Parser.ParseFrom(File.ReadAllBytes(Path.Combine(data, $"{name}.pb")))
+            );
     }
 }

@@ -25,16 +25,87 @@ public sealed class CompiledGraphTests : IDisposable
     private static Dictionary<string, (TestGraph Graph, long[] Shape)> Variants =>
         new()
         {
-            ["Keras LSTM"] = (Recurrent("LSTM", 4, "x w r b", ("activations", new[] { "HardSigmoid", "Tanh", "Tanh", "HardSigmoid", "Relu", "Tanh" }), ("clip", 1.5f)), [5, 2, 3]),
-            ["LSTM with lengths"] = (Recurrent("LSTM", 4, "x w r b lengths").Integers("long", 5, 3), [5, 2, 3]),
+            ["Keras LSTM"] = (
+                Recurrent(
+                    "LSTM",
+                    4,
+                    "x w r b",
+                    (
+                        "activations",
+                        new[] { "HardSigmoid", "Tanh", "Tanh", "HardSigmoid", "Relu", "Tanh" }
+                    ),
+                    ("clip", 1.5f)
+                ),
+                [5, 2, 3]
+            ),
+            ["LSTM with lengths"] = (
+                Recurrent("LSTM", 4, "x w r b lengths").Integers("long", 5, 3),
+                [5, 2, 3]
+            ),
             ["fused GRU"] = (Recurrent("GRU", 3, "x w r b", ("linear_before_reset", 1)), [5, 2, 3]),
             ["GRU that resets first"] = (Recurrent("GRU", 3, "x w r b"), [5, 2, 3]),
-            ["same convolution"] = (new TestGraph().Random("w", 4, 1, 4, 3).Node("Conv", "x w", "y", ("auto_pad", "SAME_UPPER"), ("strides", Twos), ("group", 2)), [2, 2, 7, 8]),
-            ["same transposed convolution"] = (new TestGraph().Random("w", 2, 3, 3, 3).Random("b", 3).Node("ConvTranspose", "x w b", "y", ("auto_pad", "SAME_UPPER"), ("strides", Twos)), [2, 2, 4, 5]),
-            ["uneven average"] = (new TestGraph().Node("AveragePool", "x", "y", ("kernel_shape", new[] { 3, 3 }), ("pads", new[] { 0, 1, 1, 2 }), ("strides", Twos), ("ceil_mode", 1)), [2, 2, 7, 8]),
-            ["uneven maximum"] = (new TestGraph().Node("MaxPool", "x", "y", ("kernel_shape", new[] { 3, 3 }), ("pads", new[] { 0, 1, 1, 2 }), ("strides", Twos), ("ceil_mode", 1)), [2, 2, 7, 8]),
-            ["old resize"] = (new TestGraph { Opset = 10 }.Add(TensorProtos.Floats("s", [4], [1, 1, 0.6f, 1.7f])).Node("Resize", "x s", "y"), [1, 2, 7, 8]),
-            ["old upsample"] = (new TestGraph { Opset = 9 }.Add(TensorProtos.Floats("s", [4], [1, 1, 2, 3])).Node("Upsample", "x s", "y", ("mode", "linear")), [1, 2, 3, 4]),
+            ["same convolution"] = (
+                new TestGraph()
+                    .Random("w", 4, 1, 4, 3)
+                    .Node(
+                        "Conv",
+                        "x w",
+                        "y",
+                        ("auto_pad", "SAME_UPPER"),
+                        ("strides", Twos),
+                        ("group", 2)
+                    ),
+                [2, 2, 7, 8]
+            ),
+            ["same transposed convolution"] = (
+                new TestGraph()
+                    .Random("w", 2, 3, 3, 3)
+                    .Random("b", 3)
+                    .Node(
+                        "ConvTranspose",
+                        "x w b",
+                        "y",
+                        ("auto_pad", "SAME_UPPER"),
+                        ("strides", Twos)
+                    ),
+                [2, 2, 4, 5]
+            ),
+            ["uneven average"] = (
+                new TestGraph().Node(
+                    "AveragePool",
+                    "x",
+                    "y",
+                    ("kernel_shape", new[] { 3, 3 }),
+                    ("pads", new[] { 0, 1, 1, 2 }),
+                    ("strides", Twos),
+                    ("ceil_mode", 1)
+                ),
+                [2, 2, 7, 8]
+            ),
+            ["uneven maximum"] = (
+                new TestGraph().Node(
+                    "MaxPool",
+                    "x",
+                    "y",
+                    ("kernel_shape", new[] { 3, 3 }),
+                    ("pads", new[] { 0, 1, 1, 2 }),
+                    ("strides", Twos),
+                    ("ceil_mode", 1)
+                ),
+                [2, 2, 7, 8]
+            ),
+            ["old resize"] = (
+                new TestGraph { Opset = 10 }
+                    .Add(TensorProtos.Floats("s", [4], [1, 1, 0.6f, 1.7f]))
+                    .Node("Resize", "x s", "y"),
+                [1, 2, 7, 8]
+            ),
+            ["old upsample"] = (
+                new TestGraph { Opset = 9 }
+                    .Add(TensorProtos.Floats("s", [4], [1, 1, 2, 3]))
+                    .Node("Upsample", "x s", "y", ("mode", "linear")),
+                [1, 2, 3, 4]
+            ),
             ["old softmax"] = (new TestGraph { Opset = 11 }.Node("Softmax", "x", "y"), [2, 3, 4]),
         };
 
@@ -57,13 +128,24 @@ public sealed class CompiledGraphTests : IDisposable
 
         using var expected = session.Run(options, ["x"], [input], ["y"]);
 
-        AssertClose(tensor(expected[0].GetTensorDataAsSpan<float>().ToArray(), expected[0].GetTensorTypeAndShape().Shape), compiled.Run([x], training: false)[0]);
+        AssertClose(
+            tensor(
+                expected[0].GetTensorDataAsSpan<float>().ToArray(),
+                expected[0].GetTensorTypeAndShape().Shape
+            ),
+            compiled.Run([x], training: false)[0]
+        );
     }
 
     [Fact]
     public void A_graph_can_be_cut_inside_a_pattern_that_would_be_fused()
     {
-        var graph = new TestGraph().Random("w", 3, 4).Random("b", 4).Node("MatMul", "x w", "product").Node("Add", "product b", "sum").Node("Relu", "sum", "y");
+        var graph = new TestGraph()
+            .Random("w", 3, 4)
+            .Random("b", 4)
+            .Node("MatMul", "x w", "product")
+            .Node("Add", "product b", "sum")
+            .Node("Relu", "sum", "y");
         var parameters = graph.Parameters("w b");
         using var whole = graph.Compile(parameters, outputs: "product sum y");
         using var tail = graph.Compile(parameters, inputs: "sum");
@@ -81,7 +163,13 @@ public sealed class CompiledGraphTests : IDisposable
     [Fact]
     public void Constants_are_folded_but_parameters_are_read_on_every_run()
     {
-        var graph = new TestGraph().Random("w", 3, 3).Random("c", 3, 3).Node("Transpose", "w", "wt").Node("Exp", "c", "e").Node("Add", "wt e", "both").Node("MatMul", "x both", "y");
+        var graph = new TestGraph()
+            .Random("w", 3, 3)
+            .Random("c", 3, 3)
+            .Node("Transpose", "w", "wt")
+            .Node("Exp", "c", "e")
+            .Node("Add", "wt e", "both")
+            .Node("MatMul", "x both", "y");
         var parameters = graph.Parameters("w");
         using var compiled = graph.Compile(parameters);
         var before = compiled.Run([eye(3)], training: true)[0];
@@ -97,8 +185,14 @@ public sealed class CompiledGraphTests : IDisposable
     [Fact]
     public void Dropout_follows_the_pass_and_the_global_generator()
     {
-        using var compiled = new TestGraph().Number("ratio", 0.25f).Node("Dropout", "x ratio", "y").Compile();
-        using var idle = new TestGraph().Number("ratio", 0).Node("Dropout", "x ratio", "y").Compile();
+        using var compiled = new TestGraph()
+            .Number("ratio", 0.25f)
+            .Node("Dropout", "x ratio", "y")
+            .Compile();
+        using var idle = new TestGraph()
+            .Number("ratio", 0)
+            .Node("Dropout", "x ratio", "y")
+            .Compile();
         var x = ones(20_000);
 
         manual_seed(2);
@@ -119,11 +213,22 @@ public sealed class CompiledGraphTests : IDisposable
     [InlineData("scale bias mean variance", true, false, false)]
     [InlineData("scale bias mean variance", false, true, false)]
     [InlineData("scale bias", true, true, false)]
-    public void Batch_normalization_trains_only_with_a_trainable_scale_and_its_statistics(string names, bool isTrainable, bool training, bool usesBatch)
+    public void Batch_normalization_trains_only_with_a_trainable_scale_and_its_statistics(
+        string names,
+        bool isTrainable,
+        bool training,
+        bool usesBatch
+    )
     {
-        var graph = new TestGraph().Random("scale", 3).Random("bias", 3).Random("mean", 3).Random("variance", 3)
+        var graph = new TestGraph()
+            .Random("scale", 3)
+            .Random("bias", 3)
+            .Random("mean", 3)
+            .Random("variance", 3)
             .Node("BatchNormalization", "x scale bias mean variance", "y", ("momentum", 0.75f));
-        var copies = graph.Parameters("scale bias mean variance").ToDictionary(pair => pair.Key, pair => pair.Value.detach());
+        var copies = graph
+            .Parameters("scale bias mean variance")
+            .ToDictionary(pair => pair.Key, pair => pair.Value.detach());
         var parameters = graph.Parameters(names);
         parameters["scale"].requires_grad = isTrainable;
         using var compiled = graph.Compile(parameters);
@@ -132,7 +237,18 @@ public sealed class CompiledGraphTests : IDisposable
         compiled.MeasureActivationBytes([x]);
         var y = compiled.Run([x], training)[0];
 
-        AssertClose(F.batch_norm(x, copies["mean"], copies["variance"], copies["scale"], copies["bias"], usesBatch, momentum: 0.25), y);
+        AssertClose(
+            F.batch_norm(
+                x,
+                copies["mean"],
+                copies["variance"],
+                copies["scale"],
+                copies["bias"],
+                usesBatch,
+                momentum: 0.25
+            ),
+            y
+        );
         Assert.All(parameters, pair => AssertClose(copies[pair.Key], pair.Value));
     }
 
@@ -144,16 +260,29 @@ public sealed class CompiledGraphTests : IDisposable
     [InlineData("Conv", "x cube", "A kernel has 1 to 3 dimensions")]
     [InlineData("Add", "x", "Input 1 is missing.")]
     [InlineData("LSTM", "x cube cube", "must have 3 dimensions")]
-    public void A_failure_names_the_node_and_leaks_nothing(string operation, string inputs, string reason)
+    public void A_failure_names_the_node_and_leaks_nothing(
+        string operation,
+        string inputs,
+        string reason
+    )
     {
-        using var compiled = new TestGraph("given").Random("w", 4, 4).Random("cube", 2, 4, 4).Integers("far", 1, 7)
-            .Node("Neg", "given", "x").Node(operation, inputs, "y").Compile(inputs: "given");
+        using var compiled = new TestGraph("given")
+            .Random("w", 4, 4)
+            .Random("cube", 2, 4, 4)
+            .Integers("far", 1, 7)
+            .Node("Neg", "given", "x")
+            .Node(operation, inputs, "y")
+            .Compile(inputs: "given");
         var x = randn(2, 3);
         var alive = Tensor.TotalCount;
 
         var error = Assert.Throws<InvalidInputException>(() => compiled.Run([x], training: true));
 
-        Assert.Contains($"the operator {operation} (node 'y')", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"the operator {operation} (node 'y')",
+            error.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
         Assert.InRange(Tensor.TotalCount, 0, alive);
     }
@@ -178,7 +307,13 @@ public sealed class CompiledGraphTests : IDisposable
     {
         var x = randn(2, 3);
         var before = Tensor.TotalCount;
-        var compiled = new TestGraph().Random("w", 3, 3).Node("MatMul", "x w", "a").Node("Shape", "a", "shape").Node("Tanh", "a", "b").Node("Reshape", "b shape", "y").Compile();
+        var compiled = new TestGraph()
+            .Random("w", 3, 3)
+            .Node("MatMul", "x w", "a")
+            .Node("Shape", "a", "shape")
+            .Node("Tanh", "a", "b")
+            .Node("Reshape", "b shape", "y")
+            .Compile();
         compiled.Run([x], training: true)[0].Dispose();
         var warm = Tensor.TotalCount;
 
@@ -191,14 +326,25 @@ public sealed class CompiledGraphTests : IDisposable
     [Fact]
     public void The_activation_estimate_counts_what_the_trainable_layers_save()
     {
-        var graph = new TestGraph().Random("first", 8, 16).Random("second", 16, 4)
-            .Node("MatMul", "x first", "a").Node("Tanh", "a", "b").Node("MatMul", "b second", "c").Node("Sigmoid", "c", "y");
+        var graph = new TestGraph()
+            .Random("first", 8, 16)
+            .Random("second", 16, 4)
+            .Node("MatMul", "x first", "a")
+            .Node("Tanh", "a", "b")
+            .Node("MatMul", "b second", "c")
+            .Node("Sigmoid", "c", "y");
         var parameters = graph.Parameters("first second");
         using var compiled = graph.Compile(parameters);
 
-        Assert.Equal(10 * (16 + 4) * sizeof(float), compiled.MeasureActivationBytes([randn(10, 8)]));
+        Assert.Equal(
+            10 * (16 + 4) * sizeof(float),
+            compiled.MeasureActivationBytes([randn(10, 8)])
+        );
         parameters["second"].requires_grad = false;
-        Assert.Equal(10 * (16 + 4) * sizeof(float), compiled.MeasureActivationBytes([randn(10, 8)]));
+        Assert.Equal(
+            10 * (16 + 4) * sizeof(float),
+            compiled.MeasureActivationBytes([randn(10, 8)])
+        );
         parameters["first"].requires_grad = false;
         Assert.Equal(0, compiled.MeasureActivationBytes([randn(10, 8)]));
     }
@@ -206,11 +352,18 @@ public sealed class CompiledGraphTests : IDisposable
     [Fact]
     public void Gradients_flow_through_loops_and_branches()
     {
-        var step = new TestGraph("", "stepped").Node("MatMul", "state w", "product").Node("Tanh", "product", "stepped");
+        var step = new TestGraph("", "stepped")
+            .Node("MatMul", "state w", "product")
+            .Node("Tanh", "product", "stepped");
         var keep = new TestGraph("", "kept").Node("Identity", "state", "kept");
         var body = new TestGraph("i running state", "running next")
-            .Integers("two", 2).Node("Less", "i two", "early").Node("If", "early", "next", ("then_branch", step), ("else_branch", keep));
-        var graph = new TestGraph().Random("w", 3, 3).Integers("count", 4).Node("Loop", "count _ x", "y", ("body", body));
+            .Integers("two", 2)
+            .Node("Less", "i two", "early")
+            .Node("If", "early", "next", ("then_branch", step), ("else_branch", keep));
+        var graph = new TestGraph()
+            .Random("w", 3, 3)
+            .Integers("count", 4)
+            .Node("Loop", "count _ x", "y", ("body", body));
         var (parameters, w, x) = (graph.Parameters("w"), graph.Parameters("w")["w"], randn(2, 3));
         using var compiled = graph.Compile(parameters);
 
@@ -223,14 +376,32 @@ public sealed class CompiledGraphTests : IDisposable
     [Fact]
     public void The_fused_recurrent_kernel_is_reachable()
     {
-        var results = RecurrentKernels.TryRun("aten::lstm", randn(5, 2, 3), [zeros(1, 2, 4), zeros(1, 2, 4)], [randn(16, 3), randn(16, 4), randn(16), randn(16)]);
+        var results = RecurrentKernels.TryRun(
+            "aten::lstm",
+            randn(5, 2, 3),
+            [zeros(1, 2, 4), zeros(1, 2, 4)],
+            [randn(16, 3), randn(16, 4), randn(16), randn(16)]
+        );
 
         Assert.Equal([5, 2, 4], results![0].shape);
     }
 
-    private static TestGraph Recurrent(string operation, int gates, string inputs, params (string, object)[] attributes) =>
-        new TestGraph().Random("w", 2, gates * 4, 3).Random("r", 2, gates * 4, 4).Random("b", 2, gates * 8)
-            .Node(operation, inputs, "y", [("hidden_size", 4), ("direction", "bidirectional"), .. attributes]);
+    private static TestGraph Recurrent(
+        string operation,
+        int gates,
+        string inputs,
+        params (string, object)[] attributes
+    ) =>
+        new TestGraph()
+            .Random("w", 2, gates * 4, 3)
+            .Random("r", 2, gates * 4, 4)
+            .Random("b", 2, gates * 8)
+            .Node(
+                operation,
+                inputs,
+                "y",
+                [("hidden_size", 4), ("direction", "bidirectional"), .. attributes]
+            );
 
     private static void AssertClose(Tensor expected, Tensor actual) =>
         Assert.InRange(ExportedCase.Error(actual, expected.detach()), 0, 1e-5);

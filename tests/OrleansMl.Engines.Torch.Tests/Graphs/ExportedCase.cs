@@ -16,15 +16,30 @@ internal sealed class ExportedCase : IDisposable
     {
         Graph = TrainableGraph.Read(Path.Combine(folder, "model.onnx"));
         Recorded = OnnxModel.Read(Path.Combine(folder, "expected.onnx"));
-        Expected = Recorded.Graph.Initializer.ToDictionary(proto => proto.Name, proto => GraphTensors.Load(Recorded, proto));
+        Expected = Recorded.Graph.Initializer.ToDictionary(
+            proto => proto.Name,
+            proto => GraphTensors.Load(Recorded, proto)
+        );
         Parameters = Graph.Parameters.ToDictionary(
             parameter => parameter.Name,
-            parameter => GraphTensors.Load(Graph.Model, Graph.Index.InitializerOf(parameter.Name)!).to(device).detach().requires_grad_(parameter.StatisticOf is null)
+            parameter =>
+                GraphTensors
+                    .Load(Graph.Model, Graph.Index.InitializerOf(parameter.Name)!)
+                    .to(device)
+                    .detach()
+                    .requires_grad_(parameter.StatisticOf is null)
         );
 
         string[] names = [.. Graph.Model.Graph.Input.Select(input => input.Name)];
         Inputs = [.. names.Select(name => Expected[name].to(device))];
-        Compiled = CompiledGraph.Compile(Graph.Model, names, Graph.FloatOutputs, Parameters, device, mixedPrecision);
+        Compiled = CompiledGraph.Compile(
+            Graph.Model,
+            names,
+            Graph.FloatOutputs,
+            Parameters,
+            device,
+            mixedPrecision
+        );
     }
 
     public TrainableGraph Graph { get; }
@@ -55,7 +70,8 @@ internal sealed class ExportedCase : IDisposable
         return Norm(difference) / Math.Max(minNorm, Norm(expected.nan_to_num()));
     }
 
-    public static double Norm(Tensor x) => x.to(ScalarType.Float64).square().sum().sqrt().ToDouble();
+    public static double Norm(Tensor x) =>
+        x.to(ScalarType.Float64).square().sum().sqrt().ToDouble();
 
     /// <summary>Runs the forward and the backward pass, and returns the output.</summary>
     public Tensor Differentiate(bool training = false)

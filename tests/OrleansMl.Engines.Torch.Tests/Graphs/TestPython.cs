@@ -6,7 +6,8 @@ namespace OrleansMl.Engines.Torch.Tests.Graphs;
 /// <summary>The interpreter that <c>scripts/python-env</c> would pick: the one that <c>OML_PYTHON</c> names, or the checkout's own.</summary>
 internal static class TestPython
 {
-    private static readonly string Interpreter = Environment.GetEnvironmentVariable("OML_PYTHON") is { Length: > 0 } named
+    private static readonly string Interpreter = Environment.GetEnvironmentVariable("OML_PYTHON")
+        is { Length: > 0 } named
         ? named
         : Path.Combine(RepositoryRoot.Path, "artifacts", "python", "bin", "python");
 
@@ -19,7 +20,9 @@ internal static class TestPython
             print(found[0].submodule_search_locations[0] if all(found) else "")
             """;
         var exists = !Path.IsPathRooted(Interpreter) || File.Exists(Interpreter);
-        return exists && Run(["-c", Script, .. packages]).Trim() is { Length: > 0 } folder ? folder : null;
+        return exists && Run(["-c", Script, .. packages]).Trim() is { Length: > 0 } folder
+            ? folder
+            : null;
     }
 
     /// <summary>Runs Python on one thread, and returns what it prints.</summary>

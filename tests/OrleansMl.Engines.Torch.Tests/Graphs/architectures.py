@@ -109,6 +109,8 @@ class Shared(nn.Module):
         self.embed, self.twice, self.head = nn.Embedding(50, 8), nn.Linear(8, 8), nn.Linear(8, 50, bias=False)
         self.head.weight = self.embed.weight
         layer = nn.TransformerEncoderLayer(8, 2, 16, batch_first=True)
+        # The newer exporter drops a bias of zeros.
+        nn.init.normal_(layer.self_attn.out_proj.bias)
         self.copies = nn.TransformerEncoder(layer, 2, enable_nested_tensor=False)
         angles = torch.arange(16.0)[:, None] / 100 ** (torch.arange(8) / 8)
         self.register_buffer("first", angles.cos())
@@ -121,8 +123,9 @@ class Shared(nn.Module):
 
 
 def resnet18(full: bool) -> Case:
+    # Among the activations of larger images, rounding moves some across the ReLU's kink, even within PyTorch.
     if full:
-        return models.resnet18(), images(224)
+        return models.resnet18(), images(64)
 
     block = models.resnet.BasicBlock
     shortcut = nn.Sequential(nn.Conv2d(4, 8, 1, 2, bias=False), nn.BatchNorm2d(8))
@@ -248,7 +251,8 @@ ARCHITECTURES: dict[str, Callable[[bool], Case]] = {
     "lstm": lambda _: (Recurrent(nn.LSTM, bidirectional=True), steps(5)),
     "gru": lambda _: (Recurrent(nn.GRU), steps(5)),
     "gated": lambda _: (Gated(), steps(5)),
-    "shared": lambda _: (Shared(), tokens),
+    # The TorchScript exporter fixes the length in nn.MultiheadAttention.
+    "shared": lambda _: (Shared(), lambda batch, _: tokens(batch, 6)),
     "signal": signal,
     "volume": volume,
 }

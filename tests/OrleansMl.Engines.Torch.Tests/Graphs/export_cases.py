@@ -11,6 +11,7 @@ counts the module's parameters.
 import sys
 import traceback
 import warnings
+from itertools import pairwise
 from pathlib import Path
 
 import numpy as np
@@ -29,7 +30,7 @@ def randomize(module: nn.Module) -> None:
     with torch.no_grad():
         for parameter in module.parameters():
             spread = parameter.std() if parameter.numel() > 1 else 0
-            parameter.add_(torch.randn_like(parameter) * (spread * 0.1 if spread > 0 else 0.1))
+            parameter.add_(torch.randn_like(parameter) * (spread * 0.1 if spread > 1e-4 else 0.1))
 
 
 def calibrate(module: nn.Module, inputs: Inputs) -> None:
@@ -65,7 +66,7 @@ def differentiate(module: nn.Module, batch: tuple[torch.Tensor, ...]) -> tuple[d
 
     found = [(name, value, value.grad) for name, value in module.named_parameters() if value.grad is not None]
     names = {layer: name for name, layer in module.named_modules()}
-    for conv, norm in zip(calls, calls[1:]):
+    for conv, norm in pairwise(calls):
         if isinstance(conv, nn.Conv2d) and isinstance(norm, nn.BatchNorm2d) and conv.out_channels == norm.num_features:
             if conv.weight.grad is None or norm.bias.grad is None:
                 continue
@@ -101,9 +102,11 @@ def trace(value: np.ndarray, sources: list[Source]) -> tuple[str, np.ndarray] | 
         positions = np.searchsorted(unique, value).clip(max=len(unique) - 1)
         matches = unique[positions] == value
         if matches.mean() >= 0.1:
+            # A table that the exporter expanded is trained as separate elements, whose gradients PyTorch does not have.
+            known = matches & (counts[positions] == 1) & (matches.sum() <= source.size)
             origin = name
             covered |= matches
-            traced = np.where(matches & (counts[positions] == 1), gradient.ravel()[first[positions]], traced)
+            traced = np.where(known, gradient.ravel()[first[positions]], traced)
     return (origin, traced) if origin and covered.all() else None
 
 
@@ -141,7 +144,7 @@ def main(root: str, size: str, *cases: str) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         try:
             write_case(case, size == "full", folder)
-        except Exception:
+        except Exception:  # noqa: BLE001 (only the test of this case fails)
             (folder / "error.txt").write_text(traceback.format_exc())
 
 

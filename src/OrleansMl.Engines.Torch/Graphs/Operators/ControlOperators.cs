@@ -70,11 +70,13 @@ internal static class ControlOperators
         if (!op.Has(1) && !op.Flag("keepdims", otherwise: true))
             return [GraphValue.Sequence(x.Unstack(axis))];
         if (op.Has(1) && op.Value(1).Tensor.ndim > 0)
-            return [GraphValue.Sequence(ShapeOperators.SplitInto(x, op.Integers(1), axis))];
+            return [GraphValue.Sequence(x.SplitInto(op.Integers(1), axis))];
 
         var size = op.Has(1) ? op.Integers(1)[0] : 1;
         ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
-        return [GraphValue.Sequence(x.split(size, axis))];
+        var (whole, rest) = Math.DivRem(x.shape[axis], size);
+        var sizes = Enumerable.Repeat(size, (int)whole).Concat(rest > 0 ? [rest] : []);
+        return [GraphValue.Sequence(x.SplitInto([.. sizes], axis))];
     }
 
     public static GraphValue[] SequenceEmpty(NodeCall _) => [GraphValue.Sequence([])];

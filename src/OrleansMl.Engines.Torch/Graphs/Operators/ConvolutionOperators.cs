@@ -31,7 +31,9 @@ internal static class ConvolutionOperators
         if (window.Kernel.Max() == 1 && pads.Max() == 0 && weight.shape[1] % ChannelBlock != 0)
             (x, strides) = (Subsample(x, strides), window.Map(_ => 1));
 
-        return pads.Length switch { 1 => F.conv1d(x, weight, bias, strides[0], pads[0], dilations[0], groups),
+        return pads.Length switch
+        {
+            1 => F.conv1d(x, weight, bias, strides[0], pads[0], dilations[0], groups),
             2 => F.conv2d(InFastestLayout(x), weight, bias, strides, pads, dilations, groups),
             _ => F.conv3d(x, weight, bias, strides, pads, dilations, groups),
         };
@@ -141,7 +143,10 @@ internal static class ConvolutionOperators
     }
 
     private static Tensor Subsample(Tensor x, long[] strides) =>
-        strides.Index().Where(each => each.Item > 1).Aggregate(x, (kept, each) => kept.slice(each.Index + 2, 0, long.MaxValue, each.Item));
+        strides
+            .Index()
+            .Where(each => each.Item > 1)
+            .Aggregate(x, (kept, each) => kept.slice(each.Index + 2, 0, long.MaxValue, each.Item));
 
     private static long Groups(NodeCall op) =>
         op.Int("group", 1) is > 0 and var groups

@@ -106,7 +106,8 @@ internal static class ElementwiseOperators
 
     public static Tensor Min(NodeCall op) => op.All.Aggregate((left, right) => left.minimum(right));
 
-    public static Tensor Where(NodeCall op) => where(op[0], op[1], op[2]);
+    // A mask's fill value, FP32's lowest number, would become infinite in BF16.
+    public static Tensor Where(NodeCall op) => where(op[0], op[1].Widened(), op[2].Widened());
 
     public static Tensor IsInf(NodeCall op) =>
         (

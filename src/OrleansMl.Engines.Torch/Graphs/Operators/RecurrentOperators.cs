@@ -58,20 +58,24 @@ internal static class RecurrentOperators
         bool resetsAfter
     )
     {
-        var fromInput = input.chunk(3, 1);
-        var fromHidden = F.linear(hidden, pass.Recurrent, pass.RecurrentBias).chunk(3, 1);
+        var fromInput = input.Chunks(3, 1);
+        var fromHidden = F.linear(hidden, pass.Recurrent, pass.RecurrentBias).Chunks(3, 1);
         var update = pass.Activate(0, fromInput[0] + fromHidden[0]);
         var reset = pass.Activate(0, fromInput[1] + fromHidden[1]);
         var recalled = resetsAfter
             ? reset * fromHidden[2]
-            : F.linear(reset * hidden, pass.Recurrent.chunk(3)[2], pass.RecurrentBias.chunk(3)[2]);
+            : F.linear(
+                reset * hidden,
+                pass.Recurrent.Chunks(3)[2],
+                pass.RecurrentBias.Chunks(3)[2]
+            );
         var candidate = pass.Activate(1, fromInput[2] + recalled);
         return [candidate + (update * (hidden - candidate))];
     }
 
     private static Tensor[] StepLstm(RecurrentPass pass, Tensor input, Tensor hidden, Tensor cell)
     {
-        var gates = (input + F.linear(hidden, pass.Recurrent, pass.RecurrentBias)).chunk(4, 1);
+        var gates = (input + F.linear(hidden, pass.Recurrent, pass.RecurrentBias)).Chunks(4, 1);
         var next = (Gate(2, cell) * cell) + (Gate(0, cell) * pass.Activate(1, gates[3]));
         return [Gate(1, next) * pass.Activate(2, next, clips: false), next];
 

@@ -40,7 +40,7 @@ internal sealed class RecurrentPass
             op.Optional(3)?[direction] ?? zeros([2 * rows], _steps.dtype, op.Device)
         ).reshape(2, rows);
         (_bias, RecurrentBias) = (biases[0], biases[1]);
-        Peepholes = op.Optional(7)?[direction].chunk(3);
+        Peepholes = op.Optional(7)?[direction].Chunks(3);
         _initial =
         [
             .. Enumerable
@@ -127,7 +127,7 @@ internal sealed class RecurrentPass
                 .SelectMany(gates => gateOrder.Select(gate => gates[gate])),
         ]);
         var weights = buffer
-            .split([.. arrays.Select(array => array.numel())])
+            .SplitInto([.. arrays.Select(array => array.numel())], 0)
             .Zip(arrays, (part, array) => part.view(array.shape));
 
         var steps = (_isReversed ? _steps.flip(0) : _steps).contiguous();

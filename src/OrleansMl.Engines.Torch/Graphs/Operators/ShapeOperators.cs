@@ -85,7 +85,7 @@ internal static class ShapeOperators
                     .Range(0, parts)
                     .Select(part => Math.Clamp(length - (part * size), 0, size)),
             ];
-        return SplitInto(op[0], sizes, axis);
+        return op[0].SplitInto(sizes, axis);
     }
 
     public static Tensor Slice(NodeCall op)
@@ -178,17 +178,6 @@ internal static class ShapeOperators
         return Array.TrueForAll(amounts, amount => amount == 0)
             ? x
             : F.pad(x, amounts, PaddingModes.Constant, value);
-    }
-
-    /// <summary>Splits a tensor into parts of the given sizes.</summary>
-    internal static Tensor[] SplitInto(Tensor x, long[] sizes, int axis)
-    {
-        if (sizes.Sum() != x.shape[axis] || Array.Exists(sizes, size => size < 0))
-            throw new InvalidInputException(
-                $"The sizes [{string.Join(", ", sizes)}] do not add up to {x.shape[axis]}."
-            );
-
-        return sizes.Length == 0 ? [] : x.split(sizes, axis);
     }
 
     private static Tensor SliceAxis(Tensor x, int axis, long start, long end, long step)
