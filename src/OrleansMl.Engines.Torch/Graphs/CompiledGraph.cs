@@ -9,11 +9,11 @@ internal sealed class CompiledGraph : IDisposable
 {
     private readonly GraphProgram _program;
     private readonly RunMode _mode;
-    private readonly int _inputs;
+
     private readonly bool _mixedPrecision;
 
-    private CompiledGraph(GraphProgram program, RunMode mode, int inputs, bool mixedPrecision) =>
-        (_program, _mode, _inputs, _mixedPrecision) = (program, mode, inputs, mixedPrecision);
+    private CompiledGraph(GraphProgram program, RunMode mode, bool mixedPrecision) =>
+        (_program, _mode, _mixedPrecision) = (program, mode, mixedPrecision);
 
     /// <summary>Whether a training pass drops activations.</summary>
     public bool HasDropout => _program.HasDropout;
@@ -42,7 +42,7 @@ internal sealed class CompiledGraph : IDisposable
         try
         {
             var program = GraphCompiler.Compile(model.Graph, inputs, outputs, parameters, mode);
-            return new CompiledGraph(program, mode, inputs.Count, mixedPrecision);
+            return new CompiledGraph(program, mode, mixedPrecision);
         }
         catch (InvalidDataException error)
         {
@@ -72,8 +72,6 @@ internal sealed class CompiledGraph : IDisposable
 
     private torch.Tensor[] Run(IReadOnlyList<torch.Tensor> inputs, RunMode mode)
     {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(inputs.Count, _inputs);
-
         GraphValue[] given = [.. inputs.Select(input => new GraphValue(input))];
         GraphValue[] results = [];
         try

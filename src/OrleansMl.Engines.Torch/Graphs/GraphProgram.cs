@@ -61,7 +61,11 @@ internal sealed class GraphProgram : IDisposable
     /// <summary>Computes the outputs, which the caller owns. The inputs are only borrowed.</summary>
     public GraphValue[] Run(IReadOnlyList<GraphValue> inputs, RunMode mode)
     {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(inputs.Count, _inputs.Length);
+        if (inputs.Count != _inputs.Length)
+            throw new ArgumentException(
+                $"Expected {_inputs.Length} inputs, but got {inputs.Count}.",
+                nameof(inputs)
+            );
 
         // A body's own inputs come first, and hide captured tensors of the same name.
         for (var i = _inputs.Length - 1; i >= 0; i--)

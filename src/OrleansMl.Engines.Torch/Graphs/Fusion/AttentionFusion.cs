@@ -185,7 +185,7 @@ internal sealed class AttentionFusion
         long[] scores = [.. q[..^1], k[^1]];
         return ActivationOperators.SoftmaxAxis(op, q.Length) == q.Length - 1
             && k.SequenceEqual([.. q[..^2], q[^1], k[^1]])
-            && v[..^1].SequenceEqual([.. q[..^2], k[^1]])
+            && v.AsSpan(..^1).SequenceEqual([.. q[..^2], k[^1]])
             && (mask is null || GraphTensors.Broadcast(scores, mask.shape).SequenceEqual(scores))
             && Enumerable.Range(FirstFactor, _factors.Count).All(op.IsNumber);
     }

@@ -73,7 +73,9 @@ internal static class ControlOperators
             return [GraphValue.Sequence(x.SplitInto(op.Integers(1), axis))];
 
         var size = op.Has(1) ? op.Integers(1)[0] : 1;
-        ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);
+        if (size < 1)
+            throw new InvalidInputException($"The size of a part must be positive, but is {size}.");
+
         var (whole, rest) = Math.DivRem(x.shape[axis], size);
         var sizes = Enumerable.Repeat(size, (int)whole).Concat(rest > 0 ? [rest] : []);
         return [GraphValue.Sequence(x.SplitInto([.. sizes], axis))];

@@ -55,7 +55,9 @@ internal static class NormalizationOperators
     {
         var (x, groups) = (op[0].Widened().contiguous(), op.Int("num_groups"));
         var repeats = x.shape[1] / op[1].numel();
-        ArgumentOutOfRangeException.ThrowIfLessThan(groups, 1);
+        if (groups < 1)
+            throw new InvalidInputException("The number of groups must be positive.");
+
         return F.group_norm(
             x,
             groups,

@@ -61,7 +61,9 @@ internal static partial class RecurrentKernels
     private static void Check(int status)
     {
         if (status != 0)
-            throw new InsufficientMemoryException("LibTorch could not allocate an argument.");
+            throw new InvalidOperationException(
+                "LibTorch could not pass an argument to its recurrent kernel."
+            );
     }
 
     [LibraryImport(

@@ -105,7 +105,11 @@ internal static class ShapeOperators
         var pads = op.Integers(1, "pads") ?? op.Integers(1);
         var axes = op.Has(3) ? op.Integers(3) : x.AxesFrom(0);
         var (before, after) = (new long[x.ndim], new long[x.ndim]);
-        ArgumentOutOfRangeException.ThrowIfNotEqual(pads.Length, 2 * axes.Length);
+        if (pads.Length != 2 * axes.Length)
+            throw new InvalidInputException(
+                $"Expected {2 * axes.Length} pads, but got {pads.Length}."
+            );
+
         foreach (var (i, axis) in axes.Select(x.Axis).Index())
             (before[axis], after[axis]) = (pads[i], pads[i + axes.Length]);
 
