@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
@@ -16,6 +17,10 @@ public sealed record SearchState
     /// is null if the search uses no feature views.
     /// </summary>
     public DatasetVersionId? TrainingSet { get; init; }
+
+    /// <summary>The model version that every trial and the final run fine-tune. Null if the search trains from scratch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelVersionId? StartVersion { get; init; }
 
     /// <summary>
     /// The date column that the search chose for time-based validation. The search chooses one when it finds that the target is

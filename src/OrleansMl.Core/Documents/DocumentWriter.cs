@@ -47,14 +47,30 @@ internal static class DocumentWriter
             return list with { Items = items };
         }
         var entries = (node as MappingNode)?.Entries.ToList() ?? [];
-        var place = entries.FindIndex(entry => entry.Key.Text == step);
-        var inner = Put(place < 0 ? null : entries[place].Value, steps[1..], value);
-        var written = KeyValuePair.Create(new ScalarNode(1, 1, step, false), inner);
+        var (place, used) = FindKey(entries, steps);
+        var inner = Put(place < 0 ? null : entries[place].Value, steps[used..], value);
+        var key = used > 1 ? entries[place].Key : new ScalarNode(1, 1, step, false);
+        var written = KeyValuePair.Create(key, inner);
         if (place < 0)
             entries.Add(written);
         else
             entries[place] = written;
         return new MappingNode(1, 1, entries);
+    }
+
+    /// <summary>Returns the entry that a path begins with, or -1, and how many steps its key spans. A key such as <c>encoder.layer.0</c> has dots itself.</summary>
+    private static (int Place, int Steps) FindKey(
+        List<KeyValuePair<ScalarNode, DocumentNode>> entries,
+        ReadOnlySpan<string> steps
+    )
+    {
+        for (var used = steps.Length; used > 0; used--)
+        {
+            var key = string.Join('.', steps[..used]);
+            if (entries.FindIndex(entry => entry.Key.Text == key) is >= 0 and var place)
+                return (place, used);
+        }
+        return (-1, 1);
     }
 
     private static void Block(StringBuilder text, MappingNode mapping, string indent)

@@ -1,7 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
 namespace OrleansMl.Core.Search;
@@ -14,14 +13,13 @@ internal static class FoundConfiguration
     /// <summary>Keys that each member of an ensemble has for itself.</summary>
     private static readonly string[] Own = ["model_type", "trees", "combiner", "trainer"];
 
-    /// <summary>Whether trials of these spaces differ in nothing that models of an ensemble share.</summary>
+    /// <summary>Whether trials of these spaces differ in nothing that models of an ensemble share. Fine-tuned models form no ensemble.</summary>
     public static bool CanJoin(IEnumerable<NamedSpace> spaces) =>
         spaces.All(space =>
             space.Space.Dimensions.All(dimension => Own.Contains(dimension.Path.Split('.', '[')[0]))
+            && SearchSubject.ConfigOf(space.Space) is { StartFrom: null } config
             // The mean of several quantiles is none.
-            && !TrainingConfigParser
-                .Parse(space.Space.Write(new Dictionary<string, string>()))
-                .Outputs.Any(output => output.Loss.Kind is LossKind.Quantile)
+            && !config.Outputs.Any(output => output.Loss.Kind is LossKind.Quantile)
         );
 
     /// <summary>The configuration of one trial, or of several whose answers are averaged.</summary>

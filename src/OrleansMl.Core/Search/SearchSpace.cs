@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Search;
@@ -59,6 +60,16 @@ public sealed class SearchSpace
             root = DocumentWriter.Put(root, path, Value(value));
         return new SearchSpace((MappingNode)root, Dimensions);
     }
+
+    /// <summary>Returns the same with an exact version in <c>start_from</c>, which it must have.</summary>
+    internal SearchSpace WithStart(ModelVersionId version) =>
+        With(
+            new Dictionary<string, string>
+            {
+                [_root.Find("start_from") is MappingNode ? "start_from.model" : "start_from"] =
+                    $"{version}",
+            }
+        );
 
     /// <summary>The configuration with one value for each key.</summary>
     /// <param name="values">By path; what is left out has the middle of its range, and other paths override fixed keys.</param>

@@ -6,6 +6,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Core.Search;
@@ -29,6 +30,10 @@ public static class SearchSubject
             throw new InvalidInputException(
                 "search: 'exclude_models' cannot be combined with 'training', which already defines the model. Remove one of them."
             );
+        if (ask.Training?.Dimensions.Any(d => d.Path is "start_from" or "start_from.model") is true)
+            throw new InvalidInputException(
+                "search: all trials start from the same version, so 'start_from' and 'start_from.model' cannot have choices. Run one search for each version. Other keys of 'start_from', such as 'rates', can be tuned."
+            );
         if (ask.Training is { } space)
             return ask.Dataset is null && ask.Targets.Count == 0
                 ? ConfigOf(space).Dataset.ToString()
@@ -47,11 +52,13 @@ public static class SearchSubject
     /// <param name="dataset">The exact data.</param>
     /// <param name="slots">Slots that train.</param>
     /// <param name="isAnytime">False plans the trials of release 0.2.0.</param>
+    /// <param name="start">The version that its configuration names in <c>start_from</c>.</param>
     public static SearchState Begin(
         SearchDocument ask,
         DatasetManifest dataset,
         int slots,
-        bool isAnytime = true
+        bool isAnytime = true,
+        ModelStart? start = null
     )
     {
         ArgumentNullException.ThrowIfNull(ask);
@@ -60,7 +67,7 @@ public static class SearchSubject
         var spaces = SpacesOf(ask, dataset, model, isAnytime: isAnytime);
         // What can't be trained is said before anything waits for it.
         var config = ConfigOf(spaces[0].Space);
-        var plan = TrainingPlanner.Plan(config, dataset).Model;
+        var plan = TrainingPlanner.Plan(config, dataset, start: start).Model;
         SearchThreshold.Check(ask, plan);
         var known = MetricNames.For(config);
         foreach (var metric in ask.Optimize.Where(metric => !known.Contains(metric)))

@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
@@ -19,6 +21,10 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     /// <summary>Part of the document's hash, so that scores from an earlier way of forming folds are not reused.</summary>
     public int FoldsVersion { get; init; }
 
+    /// <summary>The version that every fold fine-tunes; null if it trains from scratch.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelVersionId? Start { get; init; }
+
     /// <summary>Where it goes on from; null: it begins.</summary>
     public ArtifactId? Checkpoint { get; init; }
 
@@ -29,6 +35,10 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     public bool Measures { get; init; }
 
     /// <inheritdoc/>
-    public IEnumerable<ResourceUse> GetUses() =>
-        [ResourceUse.Read(ResourceKind.Dataset, Dataset.Name)];
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
+        if (Start is { } start)
+            yield return ResourceUse.Read(ResourceKind.Model, start.Name);
+    }
 }

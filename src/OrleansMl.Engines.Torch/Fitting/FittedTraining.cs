@@ -123,8 +123,8 @@ internal sealed class FittedTraining : ITrainingAttempt
     /// <summary>Whether it ended where the job says that it is to pause.</summary>
     public bool IsPaused { get; private set; }
 
-    /// <summary>Whether the table is small enough for each core to fit a model of its own.</summary>
-    public bool FitsInParallel => NetworkTrainer.IsSmall(LearntRows(0));
+    /// <summary>Whether the table and the model are small enough for each core to fit a model of its own.</summary>
+    public bool FitsInParallel => Model.Graph is null && NetworkTrainer.IsSmall(LearntRows(0));
 
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;
@@ -351,7 +351,10 @@ internal sealed class FittedTraining : ITrainingAttempt
             return PerVersionEvaluation.Of(
                 table,
                 _plan.Model,
-                _plan.Continuation,
+                // A cross-validated graph starts from a version that has not seen the dataset, so it can forget none of it.
+                _start is null
+                    ? null
+                    : _plan.Continuation,
                 _job.Dataset,
                 since => Parts(_models, since),
                 since => Parts([_start!], since),

@@ -12,20 +12,26 @@ namespace OrleansMl.Engines.Torch.Online;
 /// Events as rows of the dataset that they are like. What an event lacks, or has in another form, is a missing value; the latter are
 /// counted, as somebody should hear of them. An event with a label that the model doesn't know has none, and is not learnt from.
 /// </summary>
-internal sealed class EventRows(IReadOnlyList<string> events, IReadOnlyList<HeadPlan> heads)
-    : IDatasetReader
+internal sealed class EventRows(
+    IReadOnlyList<string> events,
+    IReadOnlyList<HeadPlan> heads,
+    GraphEventFilter filter
+) : IDatasetReader
 {
     private readonly JsonColumns _values = new();
     private readonly Dictionary<string, int> _absent = [];
+    private readonly HashSet<int> _rejected = [];
+    private long _invalid;
+    private string? _firstInvalid;
 
     /// <summary>The number of events in which a column is absent or null, by column.</summary>
     public IReadOnlyDictionary<string, int> Absent => _absent;
 
-    /// <summary>Values that are there and can't be read.</summary>
-    public long Unread => _values.Unread;
+    /// <summary>Values that are there and can't be read, or that an imported graph cannot take.</summary>
+    public long Unread => _values.Unread + _invalid;
 
     /// <summary>The first of them, for people; null: all could be read.</summary>
-    public string? FirstUnread => _values.FirstUnread;
+    public string? FirstUnread => _values.FirstUnread ?? _firstInvalid;
 
     /// <summary>A manifest of these rows, all to be learnt from.</summary>
     public DatasetManifest Like(DatasetManifest dataset) =>
@@ -85,12 +91,23 @@ internal sealed class EventRows(IReadOnlyList<string> events, IReadOnlyList<Head
     /// <summary>Takes the label away of rows that can't be learnt from. Inputs come before outputs.</summary>
     private ColumnBatch Check(string name, ColumnBatch values)
     {
+        foreach (var (row, value) in filter.FindInvalid(name, values, events.Count))
+        {
+            _rejected.Add(row);
+            if (value is null)
+                continue;
+
+            _invalid++;
+            _firstInvalid ??= $"{name} {value}";
+        }
+
         if (heads.FirstOrDefault(head => head.Column == name) is not { } head)
             return values;
         for (var row = 0; row < events.Count; row++)
         {
             if (
                 !_values.Unusable.Contains(row)
+                && !_rejected.Contains(row)
                 && head.Type switch
                 {
                     FeatureType.Category => head.Classes.Contains(

@@ -32,6 +32,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     private readonly StepMeter _meter;
     private readonly OnlineBaseline _baseline;
     private readonly PastWeights _past;
+    private readonly GraphEventFilter _filter;
     private readonly Dictionary<string, long> _absent = [];
     private TrainingTables _tables;
     private string _position;
@@ -60,6 +61,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         _meter = new StepMeter(plan.Model.Heads);
         _baseline = new OnlineBaseline(plan.Model.Heads);
         _past = new PastWeights(Network, Evaluate);
+        _filter = new GraphEventFilter(plan);
         _position = _config.From;
         if (job.ResumeFrom is { } path)
             Restore(TrainingCheckpoint.Read(path, plan.Model, _optimizer.Slots, Fingerprint));
@@ -112,7 +114,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
         [
             Judged == _learnt
                 ? $"Trained on {_learnt:N0} events from {_config.Topic}."
-                : $"Trained on {Judged:N0} of {_learnt:N0} events from {_config.Topic}; the others have a missing or unknown value for {Labels}.",
+                : $"Trained on {Judged:N0} of {_learnt:N0} events from {_config.Topic}; the others have a missing or unknown value for {Labels}{OrInvalidInput}.",
             .. _gone == 0
                 ? []
                 : (string[])
@@ -123,7 +125,9 @@ internal sealed class OnlineTrainer : TrainingAttempt
                 ? []
                 : (string[])
                     [
-                        $"{_unread:N0} event values could not be parsed and were treated as missing; the first was: {_firstUnread}.",
+                        _plan.Model.Graph is null
+                            ? $"{_unread:N0} event values could not be parsed and were treated as missing; the first was: {_firstUnread}."
+                            : $"{_unread:N0} event values could not be parsed or are not valid inputs of the graph; the first was: {_firstUnread}.",
                     ],
             .. DescribeAbsentInputs(),
             .. _plan
@@ -153,7 +157,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
     {
         if (Judged == 0)
             throw new InvalidInputException(
-                $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}). Events must be JSON objects with the columns of {_job.Dataset.Id}."
+                $"None of the first {_learnt:N0} events from {_config.Topic} could be used for training. Each of them has a missing value or an unknown class in a target column ({Labels}){OrInvalidInput}. Events must be JSON objects with the columns of {_job.Dataset.Id}."
             );
         files.Write(Network, _tables, Batcher);
     }
@@ -163,6 +167,9 @@ internal sealed class OnlineTrainer : TrainingAttempt
 
     private string Labels =>
         string.Join(" and ", _plan.Model.Heads.Select(head => $"'{head.Column}'"));
+
+    private string OrInvalidInput =>
+        _plan.Model.Graph is null ? "" : ", or a missing or invalid input";
 
     public override void Dispose()
     {
@@ -187,7 +194,7 @@ internal sealed class OnlineTrainer : TrainingAttempt
 
     private void Learn(IReadOnlyList<string> events)
     {
-        var rows = new EventRows(events, _plan.Model.Heads);
+        var rows = new EventRows(events, _plan.Model.Heads, _filter);
         // Counted though nothing can be learnt from it: the position goes past it too.
         _learnt += events.Count;
         var loaded = new TableLoader(rows).LoadKnown(

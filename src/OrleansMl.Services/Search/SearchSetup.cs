@@ -5,7 +5,9 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
+using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 
@@ -17,6 +19,7 @@ public sealed class SearchSetup(
     PastSearches past,
     DataResolver resolver,
     TimeDetection detection,
+    TrainingStarts starts,
     IClusterUpgrade upgrade
 )
 {
@@ -25,7 +28,7 @@ public sealed class SearchSetup(
 
     /// <summary>What stays for the whole search.</summary>
     /// <param name="ask">What is searched for.</param>
-    /// <param name="madeOf">The data that was found when it was submitted; none: it is looked for now.</param>
+    /// <param name="madeOf">The data and start version that were found when it was submitted; none: they are looked for now.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="InvalidInputException">The document can't be searched by.</exception>
     /// <exception cref="NotFoundException">There is no such dataset.</exception>
@@ -52,21 +55,14 @@ public sealed class SearchSetup(
                 : SearchSubject.DatasetOf(ask),
             cancellationToken
         );
-        var data = await resolver.ResolveTrainingAsync(
-            SearchSubject.ConfigOf(ask, source),
-            cancellationToken
-        );
+        var config = SearchSubject.ConfigOf(ask, source);
+        var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         var dataset = data.AsSource();
         var time = await detection.FindAsync(ask, dataset, cancellationToken);
-        var begun = SearchSubject.Begin(
-            ask with
-            {
-                Time = time?.Column ?? ask.Time,
-            },
-            dataset,
-            slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
-            isAnytime: await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken)
-        );
+        var isAnytime = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
+        var begun = config.StartFrom is { } start
+            ? await BeginFromAsync(start.Model, madeOf, Begin, cancellationToken)
+            : Begin(from: null);
         var state = begun with
         {
             TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
@@ -80,6 +76,34 @@ public sealed class SearchSetup(
                 ],
         };
         return await past.BeginAsync(ask, dataset, state, cancellationToken);
+
+        SearchState Begin(ModelStart? from) =>
+            SearchSubject.Begin(
+                ask with
+                {
+                    Time = time?.Column ?? ask.Time,
+                },
+                dataset,
+                slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
+                isAnytime,
+                from
+            );
+    }
+
+    private async Task<SearchState> BeginFromAsync(
+        string reference,
+        IReadOnlyList<string> madeOf,
+        Func<ModelStart, SearchState> begin,
+        CancellationToken cancellationToken
+    )
+    {
+        // An alias may have moved since the search was submitted.
+        var (start, state) = await starts.FindAsync(
+            madeOf.Count > 0 ? madeOf[^1]["model/".Length..] : reference,
+            begin,
+            cancellationToken
+        );
+        return state with { StartVersion = start.Version };
     }
 
     /// <summary>Returns whether trials may request a GPU. Silos of release 0.2.0 run every trial on a CPU.</summary>
@@ -98,17 +122,20 @@ public sealed class SearchSetup(
         return false;
     }
 
-    /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables.</summary>
+    /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables, and its start version (last).</summary>
     internal async Task<IReadOnlyList<string>> FindSourcesAsync(
         SearchDocument ask,
         CancellationToken cancellationToken
     )
     {
         var source = await FindDataAsync(SearchSubject.DatasetOf(ask), cancellationToken);
-        return await resolver.FindTrainingSourcesAsync(
-            SearchSubject.ConfigOf(ask, source),
-            cancellationToken
-        );
+        var config = SearchSubject.ConfigOf(ask, source);
+        var sources = await resolver.FindTrainingSourcesAsync(config, cancellationToken);
+        if (config.StartFrom is not { } from)
+            return sources;
+
+        var start = await starts.FindAsync(from.Model, cancellationToken);
+        return [.. sources, LineageNodeIds.Of(start.Version)];
     }
 
     /// <summary>The exact data that a reference means now.</summary>
@@ -143,6 +170,9 @@ public sealed class SearchSetup(
             ask with
             {
                 Time = state.DetectedTime ?? ask.Time,
+                Training = state.StartVersion is { } start
+                    ? ask.Training!.WithStart(start)
+                    : ask.Training,
             },
             dataset,
             state.Model,

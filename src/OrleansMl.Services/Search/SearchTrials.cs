@@ -55,6 +55,7 @@ internal sealed class SearchTrials(
                 {
                     // A silo of release 0.2.0 may run the trial with its own folds, so that score must not be reused later.
                     FoldsVersion = isUpgradeOpen ? 0 : FoldsVersion,
+                    Start = state.StartVersion,
                     Checkpoint = trial.Checkpoint,
                     Rival = ask.Halving is null && !_halves && !isUpgradeOpen ? rival : null,
                     Measures = _constraints.Any && until == state.Folds,

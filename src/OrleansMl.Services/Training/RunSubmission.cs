@@ -278,14 +278,14 @@ public sealed class RunSubmission(
             cancellationToken
         );
 
-    /// <summary>Removes the warm-start keys if <c>start_from</c> is optional and its version does not exist yet.</summary>
+    /// <summary>Returns the configuration of the first training if <c>start_from</c> is optional or has a fallback, and its version does not exist yet.</summary>
     private async Task<TrainingConfig> ResolveOptionalStartAsync(
         TrainingConfig config,
         Action<string> requireModel,
         CancellationToken cancellationToken
     )
     {
-        if (config.StartFrom is not { IfThere: true } start)
+        if (config.StartFrom is not { } start || start is { IfThere: false, Fallback: null })
             return config;
 
         var parts = start.Model.Split('@');
@@ -376,6 +376,13 @@ public sealed class RunSubmission(
             await upgrade.RequireAsync(
                 IClusterUpgrade.Since020,
                 "The keys 'optional', 'unfreeze_after', 'hash_buckets' and 'quantile'",
+                cancellationToken
+            );
+
+        if (config.StartFrom?.Fallback is not null)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since030,
+                "Configurations with 'start_from.fallback'",
                 cancellationToken
             );
 

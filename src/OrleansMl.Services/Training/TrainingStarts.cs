@@ -42,6 +42,39 @@ public sealed class TrainingStarts(
         CancellationToken cancellationToken
     )
     {
+        var (start, stored) = await LocateAsync(name, cancellationToken);
+        if (start.GraphSignature is not { } signature)
+            return (start, Plan(new ModelStart($"{start.Version}", stored!, start.Dataset)));
+
+        // Analyzing a large graph takes too long for a grain's scheduler.
+        using var lease = await local.AcquireAsync(start.Onnx, cancellationToken);
+        var planned = await DedicatedThread.RunAsync(
+            () => Plan(GraphStart.Read($"{start.Version}", lease.Path, signature, start.Dataset)),
+            cancellationToken
+        );
+        return (start, planned);
+
+        T Plan(ModelStart described) =>
+            plan(
+                described with
+                {
+                    IsCrossValidated = start.IsCrossValidated,
+                    KeepsInputTypes = start.KeepsInputTypes,
+                }
+            );
+    }
+
+    /// <summary>Finds the version that a name means now, without planning.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    /// <exception cref="InvalidInputException">Nothing can start from it.</exception>
+    public async Task<TrainingStart> FindAsync(string name, CancellationToken cancellationToken) =>
+        (await LocateAsync(name, cancellationToken)).Start;
+
+    private async Task<(TrainingStart Start, ModelPlan? Stored)> LocateAsync(
+        string name,
+        CancellationToken cancellationToken
+    )
+    {
         var reference = ModelStepReference.Parse(name)!.Value;
         var grain = grains.GetGrain<IModelGrain>(reference.Model);
         var model =
@@ -98,23 +131,7 @@ public sealed class TrainingStarts(
             // A silo of release 0.2.0 would infer the types again, and so reach another plan.
             KeepsInputTypes = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken),
         };
-
-        // Analyzing a large graph takes too long for a grain's scheduler.
-        return (start, isGraph ? await DedicatedThread.RunAsync(Plan, cancellationToken) : Plan());
-
-        T Plan()
-        {
-            var described = isGraph
-                ? GraphStart.Read($"{id}", lease.Path, version.Signature, start.Dataset)
-                : new ModelStart($"{id}", stored!, start.Dataset);
-            return plan(
-                described with
-                {
-                    IsCrossValidated = start.IsCrossValidated,
-                    KeepsInputTypes = start.KeepsInputTypes,
-                }
-            );
-        }
+        return (start, stored);
     }
 
     /// <summary>How a version's network was planned; null for an ensemble, or when that is not known.</summary>

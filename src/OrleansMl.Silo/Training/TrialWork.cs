@@ -9,6 +9,7 @@ using OrleansMl.Core.Training.Workers;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
+using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Training.Devices;
 
@@ -20,6 +21,7 @@ internal sealed class TrialWork(
     TrialSlots slots,
     DeviceMonitor devices,
     IGrainFactory grains,
+    TrainingStarts starts,
     IInferenceEngine engine
 ) : IWork<TrialDocument, TrialResult>, IDerivedWork<TrialDocument, TrialResult>
 {
@@ -37,7 +39,12 @@ internal sealed class TrialWork(
     public Task<IReadOnlyList<string>> FindInputsAsync(
         TrialDocument document,
         CancellationToken cancellationToken
-    ) => Task.FromResult<IReadOnlyList<string>>([LineageNodeIds.Of(document.Dataset)]);
+    ) =>
+        Task.FromResult<IReadOnlyList<string>>(
+            document.Start is { } start
+                ? [LineageNodeIds.Of(document.Dataset), LineageNodeIds.Of(start)]
+                : [LineageNodeIds.Of(document.Dataset)]
+        );
 
     /// <inheritdoc/>
     public async Task<bool> IsThereAsync(TrialResult result, CancellationToken cancellationToken)
@@ -83,6 +90,9 @@ internal sealed class TrialWork(
                     Accelerator = Accelerators.OfSlot(device),
                     DataDecides = true,
                     UsesSmallTableDefaults = true,
+                    Start = document.Start is { } start
+                        ? await starts.FindAsync($"{start}", stop)
+                        : null,
                 },
                 dataset,
                 scratch,

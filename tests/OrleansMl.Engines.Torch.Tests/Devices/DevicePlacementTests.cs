@@ -33,6 +33,8 @@ public sealed class DevicePlacementTests : IDisposable
     [InlineData("graph-lora")]
     [InlineData("graph-new-head")]
     [InlineData("graph-leader")]
+    [InlineData("graph-online")]
+    [InlineData("graph-folds")]
     public void Training_on_another_device_matches_the_cpu(string path) =>
         TrainingPaths.AssertSame(_paths.Train(path), _paths.Train(path, StrictDevice.Options));
 

@@ -101,6 +101,12 @@ internal sealed class TrainingPaths : IDisposable
             Graph
             + "output_features: [{ name: label, type: category }, { name: is_cat, type: binary }]",
         ["graph-private"] = Graph + Label + "privacy: { epsilon: 1 }",
+        ["graph-online"] =
+            "input_features: all\nstart_from: imported\n"
+            + Label
+            + "trainer: { batch_size: 4, optimizer: { type: sgd, learning_rate: 0.05 } }\n"
+            + "online: { topic: t, events: 12 }",
+        ["graph-folds"] = Graph + Label + "cross_validation: 2",
         ["graph-leader"] = Graph + Label + "workers: { count: 2, steps: 1 }",
     };
 
@@ -250,6 +256,9 @@ internal sealed class TrainingPaths : IDisposable
                                     age = 20 + i,
                                     city = "Rom",
                                     bought = i % 3 == 0,
+                                    input_ids = new[] { 1 + (i % 2), 5, 6, 0, 0, 0 },
+                                    attention_mask = (int[])[1, 1, 1, 0, 0, 0],
+                                    label = i % 2 == 0 ? "cat" : "ant",
                                 }
                             )
                         ),

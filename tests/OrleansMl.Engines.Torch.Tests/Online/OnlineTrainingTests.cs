@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.FineTuning;
 using OrleansMl.Engines.Torch.Tests.Training;
 
 namespace OrleansMl.Engines.Torch.Tests.Online;
@@ -149,6 +150,100 @@ public sealed class OnlineTrainingTests : IDisposable
         );
         Assert.Empty(events.Versions);
     }
+
+    [Fact]
+    public void An_imported_graph_skips_events_with_invalid_token_ids_and_resumes_exactly()
+    {
+        const string Graph = """
+            output_features: [{ name: label, type: category }]
+            lora: 2
+            trainer: { optimizer: { learning_rate: 0.05 } }
+            online: { topic: texts, events: 300, version_every: 100, window: 50 }
+            checkpoints: { every_steps: 150 }
+            """;
+        var dataset = TinyGraph.Texts(new MemoryDataset(30));
+        var start = TinyGraph.Encoder(3).Import(_bench);
+        var events = new Events(Text);
+        using var observer = new RecordingObserver();
+
+        var whole = TrainGraph(dataset, Graph, start, events, observer);
+        var checkpoint = observer.Checkpoints[0].Path;
+        var resumed = TrainGraph(dataset, Graph, start, new Events(Text), observer, checkpoint);
+
+        Assert.Equal(300 - 4, whole.Evaluations[0].Examples);
+        Assert.True(whole.Evaluations[0].Metrics["accuracy"] > 0.8);
+        Assert.Equal(2, events.Versions.Count);
+        Assert.All([.. events.Versions, whole], TrainingBench.CheckExport);
+        Assert.Contains(
+            "4 event values could not be parsed or are not valid inputs of the graph; the first was: input_ids 30.",
+            resumed.Notes
+        );
+        Assert.Equal(
+            TrainingBench.Sha256(whole.WeightsPath),
+            TrainingBench.Sha256(resumed.WeightsPath)
+        );
+
+        static string Text(int i)
+        {
+            var rest = i switch
+            {
+                7 => "30,0,0,0,0",
+                57 => "-1,0,0,0,0",
+                207 => "5.5,0,0,0,0",
+                208 => "5",
+                _ => "5,6,0,0,0",
+            };
+            var label = ((string[])["cat", "ant", "bee"])[i % 3];
+            return $$"""{"input_ids":[{{1 + (i % 3)}},{{rest}}],"attention_mask":[1,1,1,0,0,0],"label":"{{label}}"}""";
+        }
+    }
+
+    [Theory]
+    [InlineData("null")]
+    [InlineData("1e39")]
+    public void A_number_that_an_imported_graph_cannot_take_does_not_reach_its_weights(string value)
+    {
+        var dataset = new MemoryDataset(20)
+            .Number("a", row => row % 2)
+            .Number("b", row => row % 3)
+            .Boolean("odd", row => row % 2 == 1);
+        using var observer = new RecordingObserver();
+
+        var outcome = TrainGraph(
+            dataset,
+            "output_features: [{ name: odd, type: binary }]\nonline: { topic: t, events: 20 }",
+            TinyGraph.Table(1).Import(_bench),
+            new Events(i => $$"""{"a":{{i % 2}},"b":{{(i == 3 ? value : "1")}},"odd":{{i % 2}}}"""),
+            observer
+        );
+
+        TrainingBench.CheckExport(outcome);
+        Assert.Contains(
+            "Trained on 19 of 20 events from t; the others have a missing or unknown value for 'odd', or a missing or invalid input.",
+            outcome.Notes
+        );
+    }
+
+    private TrainingOutcome TrainGraph(
+        MemoryDataset dataset,
+        string config,
+        StartInput start,
+        Events events,
+        RecordingObserver observer,
+        string? from = null
+    ) =>
+        TrainingBench
+            .Engine(dataset)
+            .Train(
+                _bench.Job(
+                    dataset,
+                    $"model: m\ndataset: memory\ninput_features: all\nstart_from: imported\n{config}",
+                    from,
+                    start
+                ),
+                observer,
+                events: events
+            );
 
     private static string Person(int i) => Person(i, isWrong: false);
 

@@ -70,6 +70,7 @@ public static class TrainingPlanner
             return false;
         }
 
+        (config, var allRowsNew) = StartRules.ResolveNewRows(config, start);
         var columns = new PlannedColumns(dataset, reading);
         var hasRows = columns.TrainRows > 0;
         var (listed, inputs, leftOut) =
@@ -129,6 +130,8 @@ public static class TrainingPlanner
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
                     .. start is null ? [] : StartNotes.Of(plan, start),
                     .. start is null ? [] : InheritedTreeSettings.Notes(inherited, start),
+                    .. allRowsNew,
+                    .. start is null ? [] : StartNotes.OfFolds(config, start),
                     .. start is null ? [] : StartNotes.OfSeenRows(start, dataset),
                     .. start is null ? [] : StartNotes.OfOtherDataset(plan, start, dataset),
                 ],

@@ -15,18 +15,31 @@ public static class FirstTraining
         "distillation",
     ];
 
-    /// <summary>The configuration without them.</summary>
+    /// <summary>The configuration without them. If it names a fallback, it starts from that version.</summary>
     public static string Of(TrainingConfig config)
     {
         ArgumentNullException.ThrowIfNull(config);
         var limits = TrainingConfigLimits.Default;
         var root = (MappingNode)
             DocumentReader.Read(config.Source, limits, new DocumentReading(limits))!;
+        var first = Without(root, Continuing);
+        if (config.StartFrom?.Fallback is null)
+            return DocumentWriter.Write(first);
+
+        var start = (MappingNode)root.Find("start_from")!;
+        var fromFallback = DocumentWriter.Put(
+            Without(start, ["fallback"]),
+            "model",
+            start.Find("fallback")!
+        );
         return DocumentWriter.Write(
-            root with
-            {
-                Entries = [.. root.Entries.Where(entry => !Continuing.Contains(entry.Key.Text))],
-            }
+            (MappingNode)DocumentWriter.Put(first, "start_from", fromFallback)
         );
     }
+
+    private static MappingNode Without(MappingNode mapping, string[] keys) =>
+        mapping with
+        {
+            Entries = [.. mapping.Entries.Where(entry => !keys.Contains(entry.Key.Text))],
+        };
 }

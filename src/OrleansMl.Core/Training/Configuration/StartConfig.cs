@@ -48,6 +48,14 @@ public sealed record StartConfig
     )]
     public bool IfThere { get; init; }
 
+    /// <summary>The version that the first training starts from; null: there is none.</summary>
+    [Key(
+        "If the version to start from does not exist yet, start from this version instead, such as an imported base model, and train on all rows.",
+        Unset = "none"
+    )]
+    [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
+    public string? Fallback { get; init; }
+
     /// <summary>The tensor of an imported graph that a new head reads; null: it is detected.</summary>
     [Key(
         "For an imported model: the name of the tensor at which the graph is cut and gets a new head.",

@@ -286,6 +286,8 @@ public sealed record TrainingConfig : IUsesResources
         yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
         if (StartFrom is { } start)
             yield return ResourceUse.Read(ResourceKind.Model, start.Model);
+        if (StartFrom?.Fallback is { } fallback)
+            yield return ResourceUse.Read(ResourceKind.Model, fallback);
         if (Online is { } online)
             yield return ResourceUse.Read(ResourceKind.Topic, online.Topic);
         if (Features.Count > 0)

@@ -171,6 +171,12 @@ internal static class TrainingConfigRules
                 "rows",
                 "'rows: new' requires an earlier model version to determine which rows are new; set start_from."
             );
+        if (config.StartFrom is { IfThere: true, Fallback: not null })
+            reading.ReportKey(
+                "start_from",
+                "fallback",
+                "this setting cannot be combined with 'optional', which trains from scratch instead; remove one of them."
+            );
         if (config.Distillation > 0 && config.StartFrom is null)
             reading.ReportKey(
                 "",

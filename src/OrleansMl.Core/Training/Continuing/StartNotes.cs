@@ -64,6 +64,15 @@ internal static class StartNotes
             ]
             : [];
 
+    /// <summary>Returns a note if the folds start from a version whose training rows may overlap with theirs.</summary>
+    public static IReadOnlyList<string> OfFolds(TrainingConfig config, ModelStart start) =>
+        config.CrossValidation is not null && start.Dataset is { } other
+            ?
+            [
+                $"Every fold starts from {start.Version}, which was trained on {other}. If it, or a version that it started from, has seen rows of this dataset, the cross-validation scores are optimistic.",
+            ]
+            : [];
+
     /// <summary>Returns a note if the run fine-tunes an output on a dataset that lacks the start version's test rows.</summary>
     public static IReadOnlyList<string> OfOtherDataset(
         TrainingPlan plan,

@@ -54,6 +54,8 @@ internal static class StartRules
                 "type",
                 "the newton optimizer converges to the same weights from any starting point, so a warm start has no effect; remove start_from, or use adam."
             );
+        if (config.CrossValidation is not null)
+            CheckFolds(dataset, start, reading);
         if (config.Rows is LearntRows.All)
             return;
         if (!start.Knows(dataset))
@@ -69,6 +71,42 @@ internal static class StartRules
                 "",
                 "rows",
                 $"{dataset.Id} has no new rows since {start.Version} was trained on {start.Dataset}; append rows to the dataset, or remove 'rows: new'."
+            );
+    }
+
+    /// <summary>Resolves <c>rows: new</c> for an imported graph that was never trained here: every row is new, and there is nothing to forget.</summary>
+    public static (TrainingConfig Config, IReadOnlyList<string> Notes) ResolveNewRows(
+        TrainingConfig config,
+        ModelStart? start
+    ) =>
+        config.Rows is LearntRows.New && start is { Graph: not null, Dataset: null }
+            ? (
+                config with
+                {
+                    Rows = LearntRows.All,
+                    Replay = null,
+                    Consolidation = 0,
+                    Distillation = 0,
+                },
+                [
+                    $"{start.Version} was imported, so all rows are new to it. This run trains on all of them, without replay, consolidation or distillation.",
+                ]
+            )
+            : (config, []);
+
+    private static void CheckFolds(DatasetManifest dataset, ModelStart start, PlanReading reading)
+    {
+        if (start.Graph is null)
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"cross-validation and searches can start only from an imported ONNX model, but {start.Version} is a configured model; remove start_from, or train without cross-validation."
+            );
+        else if (start.Knows(dataset))
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"{start.Version} was trained on {start.Dataset}, so it has seen rows that the folds hold out, and their scores would be too good. Start from the imported version instead."
             );
     }
 

@@ -16,9 +16,6 @@ internal sealed class GraphInputPlanner(
     List<string> notes
 )
 {
-    /// <summary>Rows are held as FP32, which skips integers above this.</summary>
-    private const double MaxExactInteger = 1 << 24;
-
     private readonly List<InputPlan> _features = [];
 
     /// <summary>The planned features, in the order in which the graph's inputs take them.</summary>
@@ -233,9 +230,9 @@ internal sealed class GraphInputPlanner(
             );
         if (
             feature.Type is FeatureType.Number or FeatureType.Vector
-            && tensor.Datatype is not ("FP32" or "FP64")
+            && GraphInputRange.Of(start.Source, tensor) is { } range
         )
-            CheckIntegers(column, tensor);
+            CheckIntegers(column, tensor, range);
 
         var (transform, width) = TransformOf(column);
         return new InputPlan(feature.Name, column.Name, transform, [], width)
@@ -285,7 +282,7 @@ internal sealed class GraphInputPlanner(
         }
     }
 
-    private void CheckIntegers(PlannedColumn column, TensorSignature tensor)
+    private void CheckIntegers(PlannedColumn column, TensorSignature tensor, GraphInputRange range)
     {
         var seen = column
             .Splits.SelectMany(split =>
@@ -295,38 +292,11 @@ internal sealed class GraphInputPlanner(
                     .Append(split.Maximum ?? 0)
             )
             .ToList();
-        var (low, high, what) = RangeOf(tensor);
-        foreach (
-            var value in seen.Where(value => value % 1 != 0 || value < low || value > high)
-                .OrderDescending()
-                .Take(1)
-        )
+        foreach (var value in seen.Where(value => !range.Contains(value)).OrderDescending().Take(1))
             column.Refuse<bool>(
                 "column",
-                $"the graph's input '{tensor.Name}' takes {what} from {low:0} to {high:0}, but '{column.Name}' contains {value}."
+                $"the graph's input '{tensor.Name}' takes {range.Meaning} from {range.Low:0} to {range.High:0}, but '{column.Name}' contains {value}."
             );
-    }
-
-    /// <summary>Returns the values that an integer input can take. An index past an embedding table would fail only in the step that reaches its row.</summary>
-    private (double Low, double High, string What) RangeOf(TensorSignature tensor)
-    {
-        var index = start.Source.Index;
-        var tables = index
-            .UsesOf(tensor.Name)
-            .Where(use => use is ({ OpType: "Gather" } node, 1) && node.Integer("axis") == 0)
-            .Select(use => index.InitializerOf(use.Node.Input[0])?.Dims.FirstOrDefault());
-        if (tables.Min() is { } rows)
-            return (0, Math.Min(MaxExactInteger, rows - 1), "token IDs");
-
-        var (low, high) = tensor.Datatype switch
-        {
-            "BOOL" => (0, 1),
-            "UINT8" => (0, byte.MaxValue),
-            "INT8" => (sbyte.MinValue, sbyte.MaxValue),
-            "INT16" => (short.MinValue, short.MaxValue),
-            _ => (-MaxExactInteger, MaxExactInteger),
-        };
-        return (low, high, "integers");
     }
 
     private string PathOf(InputFeatureConfig feature) =>

@@ -20,6 +20,9 @@ public static class ModelFamily
     /// <summary>Any other network.</summary>
     public const string Network = "neural network";
 
+    /// <summary>A model whose layers are those of its start version, which may be an imported graph.</summary>
+    public const string FineTuned = "fine-tuned model";
+
     /// <summary>Returns the name, in lower case.</summary>
     public static string Of(TrainingConfig config)
     {
@@ -28,6 +31,7 @@ public static class ModelFamily
         {
             ModelKind.Trees => config.Trees.ExtraTrees ? "extra trees" : BoostedTrees,
             ModelKind.Ensemble => "ensemble",
+            _ when config.StartFrom is not null && !config.HasKey("combiner") => FineTuned,
             _ when config.Combiner.Kind is CombinerKind.Kernel => Kernel,
             _ when config.Inputs.Any(input =>
                     input is { Type: FeatureType.Image, Encoder.Kind: not EncoderKind.Flatten }

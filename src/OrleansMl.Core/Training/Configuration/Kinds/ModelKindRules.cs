@@ -41,6 +41,8 @@ internal static class ModelKindRules
             );
         if (config.CrossValidation is { } parts)
             CheckParts(parts, reading);
+        if (config is { CrossValidation: not null, StartFrom: { } start })
+            CheckStartOfFolds(config, start, reading);
         if (config.ModelType is ModelKind.Network && config.CrossValidation is null)
             return;
         var what =
@@ -52,13 +54,16 @@ internal static class ModelKindRules
             {
                 ("online", config.Online is not null),
                 ("workers", config.Workers is not null),
+                // Whether a network's start version can be cross-validated is known only once that version is found.
                 (
                     "start_from",
-                    config.StartFrom is not null
-                        && (
-                            config.ModelType is not ModelKind.Trees
-                            || config.CrossValidation is not null
-                        )
+                    config
+                        is { StartFrom: not null, ModelType: ModelKind.Ensemble }
+                            or {
+                                StartFrom: not null,
+                                ModelType: ModelKind.Trees,
+                                CrossValidation: not null,
+                            }
                 ),
                 (
                     "output_features[0]",
@@ -88,6 +93,22 @@ internal static class ModelKindRules
                 "tried",
                 $"expected at most {parts.Folds} (the number of folds), got {parts.Tried}."
             );
+    }
+
+    private static void CheckStartOfFolds(
+        TrainingConfig config,
+        StartConfig start,
+        DocumentReading reading
+    )
+    {
+        const string Advice =
+            "cannot be combined with cross-validation or a search, because every fold must start from a version that has not seen the dataset; remove it.";
+        if (config.Rows is LearntRows.New)
+            reading.ReportKey("", "rows", $"'rows: new' {Advice}");
+        if (start.IfThere)
+            reading.ReportKey("start_from", "optional", $"this setting {Advice}");
+        if (start.Fallback is not null)
+            reading.ReportKey("start_from", "fallback", $"this setting {Advice}");
     }
 
     private static void CheckMembers(TrainingConfig config, DocumentReading reading)
