@@ -83,7 +83,13 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             if (job.Analysis is null)
                 return PlanAndTrain(job, observer, rounds, events);
 
-            using var context = new AnalysisContext(job, observer, _time, _options.OpenDevice);
+            var context = new AnalysisContext(
+                job,
+                observer,
+                _time,
+                BudgetOf(job),
+                _options.OpenDevice
+            );
             WorkerAnalyses.Run(job.Analysis, context);
             return new TrainingOutcome();
         }

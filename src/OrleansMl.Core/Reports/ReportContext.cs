@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Reports;
@@ -35,6 +36,9 @@ public sealed record ReportContext
     /// <summary>The plan of a single model that was trained here (trees, linear or a network); null for ensembles and imports.</summary>
     public ModelPlan? Plan { get; init; }
 
+    /// <summary>How a worker differentiates an imported or fine-tuned ONNX graph; null for other models, and if <see cref="NetworkObstacle"/> is set.</summary>
+    public AnalyzedGraph? Graph { get; init; }
+
     /// <summary>Opens the ONNX file.</summary>
     public Func<Stream> OpenOnnx { get; init; } = () => Stream.Null;
 
@@ -46,6 +50,9 @@ public sealed record ReportContext
 
     /// <summary>The columns that the model reads, in input order. Feature i is column i of all rows.</summary>
     public IReadOnlyList<DatasetColumn> Features { get; init; } = [];
+
+    /// <summary>The vector features that hold token IDs, masks or other integers, which a small change would make invalid.</summary>
+    public IReadOnlyList<string> TokenColumns { get; init; } = [];
 
     /// <summary>The name of the reported output. A model with several targets is reported on one.</summary>
     public string Output { get; init; } = "";
@@ -89,11 +96,11 @@ public sealed record ReportContext
     /// <summary>Why <see cref="Training"/> and <see cref="Evaluated"/> are not members and non-members of the model's training set; null if they are.</summary>
     public string? MembershipObstacle { get; init; }
 
-    /// <summary>The worker; null if <see cref="WorkerObstacle"/> is set.</summary>
+    /// <summary>The worker; null in a short report.</summary>
     public IReportWorker? Worker { get; init; }
 
-    /// <summary>Why no worker is available, as a reason for <see cref="SectionWriter.Skip"/>: the report is short, or the model was imported.</summary>
-    public string? WorkerObstacle { get; init; }
+    /// <summary>Why a worker cannot train the model again, as a reason for <see cref="SectionWriter.Skip"/>: the report is short, or the model was imported.</summary>
+    public string? RetrainingObstacle { get; init; }
 
     /// <summary>Why a worker cannot compute the model's gradients; null if it can. Linear models count as networks.</summary>
     public string? NetworkObstacle { get; init; }

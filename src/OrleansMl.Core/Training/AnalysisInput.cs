@@ -15,6 +15,6 @@ public sealed record AnalysisInput
     /// <summary>The model's ONNX file.</summary>
     public required string OnnxPath { get; init; }
 
-    /// <summary>The model's weights, in safetensors format.</summary>
-    public required string WeightsPath { get; init; }
+    /// <summary>The model's weights, in safetensors format; null for an imported model.</summary>
+    public string? WeightsPath { get; init; }
 }

@@ -15,12 +15,14 @@ namespace OrleansMl.Engines.Torch.Attacks;
 /// <param name="ranges">The ranges of the columns that may change.</param>
 /// <param name="device">The network's device.</param>
 /// <param name="pulse">Called for each pass through the network.</param>
+/// <param name="maxRows">The most rows whose gradients fit into memory together.</param>
 internal sealed class GradientAttack(
     TrainableModel network,
     int output,
     IReadOnlyDictionary<string, PerturbationRange> ranges,
     torch.Device device,
-    Action pulse
+    Action pulse,
+    int maxRows = int.MaxValue
 )
 {
     // A batch shrinks in this many stages, since convolutions compile a kernel for each new batch size.
@@ -47,13 +49,21 @@ internal sealed class GradientAttack(
             var elements = Math.Max(1, bounds.Sum(group => group.Radius.numel()));
             var isConvolved = network.Plan.Inputs.Any(input =>
                 input.Encoder.Any(layer => layer is Conv2dLayer)
+                || (network.Plan.Graph is not null && input.Transform is ImageTransform)
             );
             var perBatch =
                 isConvolved && device.type == DeviceType.CPU ? ConvolvedElements : DenseElements;
-            var stage = (int)Math.Clamp((perBatch / elements / Stages) + 1, 1, 32);
+            var stage = (int)
+                Math.Clamp(
+                    (perBatch / elements / Stages) + 1,
+                    1,
+                    Math.Clamp(maxRows / Stages, 1, 32)
+                );
             var errors = new double[table.Rows];
             using var batches = new BatchAssembler(table with { Targets = [] }, network.Plan);
-            foreach (var rows in Enumerable.Range(0, table.Rows).Chunk(Stages * stage))
+            foreach (
+                var rows in Enumerable.Range(0, table.Rows).Chunk(Math.Min(Stages * stage, maxRows))
+            )
             {
                 using var scope = torch.NewDisposeScope();
                 var batch = batches.Assemble(rows) with { Targets = [Encode(rows, targets)] };

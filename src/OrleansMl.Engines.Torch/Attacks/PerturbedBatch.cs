@@ -62,7 +62,10 @@ internal sealed class PerturbedBatch
             part => batch.Features[part.Bounds.Group].requires_grad_()
         );
         var outputs = network.Forward(batch, training: false);
-        var gradients = torch.autograd.grad([loss(outputs)], inputs);
+
+        // autograd.grad aborts the process if the loss does not depend on an input, and an imported graph may ignore one.
+        var total = inputs.Aggregate(loss(outputs), (sum, input) => sum + (input.sum() * 0));
+        var gradients = torch.autograd.grad([total], inputs);
         foreach (var (part, gradient) in _parts.Zip(gradients))
             part.Move(gradient.sign(), size);
         return outputs;

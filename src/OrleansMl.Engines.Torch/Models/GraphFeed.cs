@@ -15,7 +15,26 @@ internal static class GraphFeed
     private const int ProbeRows = 3;
 
     /// <summary>Returns a batch's features with the shapes and datatypes of the graph's inputs.</summary>
-    public static IReadOnlyList<torch.Tensor> Of(ModelPlan plan, Batch batch)
+    public static IReadOnlyList<torch.Tensor> Of(ModelPlan plan, Batch batch) =>
+        Of(plan, Split(plan, batch));
+
+    /// <summary>Gives the result of <see cref="Split"/> the shapes and datatypes of the graph's inputs.</summary>
+    public static IReadOnlyList<torch.Tensor> Of(
+        ModelPlan plan,
+        IReadOnlyList<torch.Tensor> features
+    ) =>
+        [
+            .. plan.Graph!.Inputs.Zip(
+                features,
+                (input, values) =>
+                    (values.Dimensions == 4 ? Pixels(values, input) : values)
+                        .reshape([values.shape[0], .. input.RowShape])
+                        .to(TypeOf(input))
+            ),
+        ];
+
+    /// <summary>Returns a batch's floats for each of the graph's inputs: N × H × W × C for an image, and otherwise N × W.</summary>
+    public static List<torch.Tensor> Split(ModelPlan plan, Batch batch)
     {
         var groups = InputGroup.Of(plan);
         var (group, feature, column) = (0, 0, 0L);
@@ -27,11 +46,9 @@ internal static class GraphFeed
                 .Skip(feature)
                 .Take(input.Features)
                 .Sum(member => (long)member.Width);
-            values =
-                members[0].Transform is ImageTransform
-                    ? Pixels(values, input)
-                    : values.narrow(1, column, width);
-            tensors.Add(values.reshape([values.shape[0], .. input.RowShape]).to(TypeOf(input)));
+            tensors.Add(
+                members[0].Transform is ImageTransform ? values : values.narrow(1, column, width)
+            );
 
             (feature, column) = (feature + input.Features, column + width);
             if (feature == members.Count)

@@ -16,6 +16,9 @@ internal sealed class GraphModel : TrainableModel
     private readonly GraphPlan _graph;
     private readonly IReadOnlyList<GraphReadout> _readouts;
     private readonly CompiledGraph _compiled;
+
+    /// <summary>Computes the embeddings that the plan names, which the rest of the graph then takes as inputs; null if it names none.</summary>
+    private readonly CompiledGraph? _lookups;
     private readonly IReadOnlyList<(long Start, long Width, LayerStep Layers)> _heads;
 
     private GraphModel(
@@ -29,13 +32,20 @@ internal sealed class GraphModel : TrainableModel
     {
         (_source, _graph, _readouts) = (source, plan.Graph!, plan.Graph!.Readouts());
         var assembly = GraphAssembly.ForTraining(source, _graph);
+        List<string> inputs = [.. _graph.Inputs.Select(input => input.Tensor.Name)];
+        List<string> embeddings = [.. _graph.Inputs.SelectMany(input => input.Embeddings)];
+        var weights = _graph
+            .AllWeights()
+            .ToDictionary(weight => weight.Name, weight => parameters[weight.Name]);
+        _lookups =
+            embeddings.Count == 0
+                ? null
+                : CompiledGraph.Compile(assembly.Model, inputs, embeddings, weights, device);
         _compiled = CompiledGraph.Compile(
             assembly.Model,
-            [.. _graph.Inputs.Select(input => input.Tensor.Name)],
+            [.. inputs, .. embeddings],
             assembly.Readouts,
-            _graph
-                .AllWeights()
-                .ToDictionary(weight => weight.Name, weight => parameters[weight.Name]),
+            weights,
             device,
             mixedPrecision && MixedPrecision.IsSupported(device)
         );
@@ -105,21 +115,32 @@ internal sealed class GraphModel : TrainableModel
     public override torch.Tensor Combine(Batch batch, bool training)
     {
         var inputs = GraphFeed.Of(Plan, batch);
-        var rows = inputs[0].shape[0];
-        if (!_graph.IsRowByRow || rows == 1)
-            return Run(inputs, training);
+        return Combine([.. inputs, .. LookUp(inputs)], training);
+    }
 
-        return torch.cat(
-            [
-                .. Enumerable
-                    .Range(0, (int)rows)
-                    .Select(row =>
-                        Run([.. inputs.Select(input => input.narrow(0, row, 1))], training)
-                    ),
-            ],
-            0
+    /// <summary>Runs the trunk on the graph's inputs, followed by tensors like those of <see cref="LookUp"/>.</summary>
+    public torch.Tensor Combine(IReadOnlyList<torch.Tensor> inputs, bool training) =>
+        InParts(inputs, part => [Run(part, training)])[0];
+
+    /// <summary>Returns the embeddings that the plan names. Each gains a first dimension for the rows, which a graph may have merged with the positions.</summary>
+    public IReadOnlyList<torch.Tensor> LookUp(IReadOnlyList<torch.Tensor> inputs)
+    {
+        if (_lookups is not { } lookups)
+            return [];
+
+        return InParts(
+            inputs,
+            part =>
+                [
+                    .. lookups
+                        .Run(part, training: false)
+                        .Select(x => x.reshape([part[0].shape[0], -1, .. x.shape[1..]])),
+                ]
         );
     }
+
+    /// <inheritdoc/>
+    public override IInspectedModel Inspect() => new InspectedGraph(this);
 
     /// <inheritdoc/>
     public override IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training) =>
@@ -140,11 +161,25 @@ internal sealed class GraphModel : TrainableModel
             ]) / rows;
     }
 
+    /// <summary>Estimates the memory that autograd keeps for one row in order to differentiate the inputs.</summary>
+    public long MeasureInputGradientBytes(Batch batch)
+    {
+        using var scope = torch.NewDisposeScope();
+        var inputs = GraphFeed.Of(Plan, batch.Slice(0, 1));
+        List<torch.Tensor> all =
+        [
+            .. Flatten([.. inputs, .. LookUp(inputs)])
+                .Select(x => x.detach().requires_grad_(x.is_floating_point())),
+        ];
+        return _compiled.MeasureActivationBytes(all) + all.Sum(x => x.numel() * x.ElementSize);
+    }
+
     /// <inheritdoc/>
     public override TrainedModelParameters Export() => base.Export() with { Graph = _source };
 
     public override void Dispose()
     {
+        _lookups?.Dispose();
         _compiled.Dispose();
         base.Dispose();
     }
@@ -160,9 +195,30 @@ internal sealed class GraphModel : TrainableModel
         return tensor;
     }
 
+    /// <summary>Runs all rows at once, or one at a time if the graph's batch size is fixed.</summary>
+    private IReadOnlyList<torch.Tensor> InParts(
+        IReadOnlyList<torch.Tensor> inputs,
+        Func<IReadOnlyList<torch.Tensor>, IReadOnlyList<torch.Tensor>> run
+    )
+    {
+        var rows = (int)inputs[0].shape[0];
+        if (!_graph.IsRowByRow || rows == 1)
+            return run(inputs);
+
+        var parts = Enumerable
+            .Range(0, rows)
+            .Select(row => run([.. inputs.Select(input => input.narrow(0, row, 1))]))
+            .ToList();
+        return [.. parts[0].Select((_, i) => torch.cat([.. parts.Select(part => part[i])], 0))];
+    }
+
+    /// <summary>Removes the dimension that <see cref="LookUp"/> added to the embeddings.</summary>
+    private List<torch.Tensor> Flatten(IReadOnlyList<torch.Tensor> inputs) =>
+        [.. inputs.Select((x, i) => i < _graph.Inputs.Count ? x : x.flatten(0, 1))];
+
     private torch.Tensor Run(IReadOnlyList<torch.Tensor> inputs, bool training)
     {
-        var (rows, outputs) = (inputs[0].shape[0], _compiled.Run(inputs, training));
+        var (rows, outputs) = (inputs[0].shape[0], _compiled.Run(Flatten(inputs), training));
         foreach (var (readout, output) in _readouts.Zip(outputs))
         {
             if (output.shape[0] != rows || output.shape[1] != readout.Width)

@@ -67,6 +67,9 @@ internal sealed class Network : TrainableModel
         ];
     }
 
+    /// <inheritdoc/>
+    public override IInspectedModel Inspect() => new InspectedNetwork(this);
+
     /// <summary>Runs the trunk: the encoders and the combiner.</summary>
     public override torch.Tensor Combine(Batch batch, bool training)
     {

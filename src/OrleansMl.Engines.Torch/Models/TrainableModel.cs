@@ -54,6 +54,9 @@ internal abstract class TrainableModel : IDisposable
     public virtual IReadOnlyList<torch.Tensor> Answer(Batch batch) =>
         Forward(batch, training: false);
 
+    /// <summary>Returns the model as a function of continuous tensors, for attributions.</summary>
+    public abstract IInspectedModel Inspect();
+
     /// <summary>Returns a copy of the current weights, for <see cref="OnnxExporter"/>.</summary>
     public virtual TrainedModelParameters Export() => new(Plan, Parameters.ToNamed());
 

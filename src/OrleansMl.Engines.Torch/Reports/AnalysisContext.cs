@@ -1,6 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -15,43 +17,35 @@ using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Reports;
 
-/// <summary>What an analysis in a worker may use: the trained network, tables of rows, and the training of further models.</summary>
-internal sealed class AnalysisContext : IDisposable
+/// <summary>What an analysis in a worker may use: the trained model, tables of rows, and the training of further models.</summary>
+internal sealed class AnalysisContext
 {
     private readonly AttemptInput _job;
     private readonly ITrainingObserver _observer;
     private readonly TimeProvider _time;
-    private readonly Lazy<ModelPlan> _plan;
+    private readonly MemoryBudget _budget;
     private readonly Lazy<TrainingPlan> _training;
-    private readonly Lazy<Network> _network;
 
     public AnalysisContext(
         AttemptInput job,
         ITrainingObserver observer,
         TimeProvider time,
+        MemoryBudget budget,
         Func<string, torch.Device> openDevice
     )
     {
-        (_job, _observer, _time) = (job, observer, time);
+        (_job, _observer, _time, _budget) = (job, observer, time, budget);
 
         // This also loads torch's OpenMP, which must come before LightGBM's.
         torch.set_num_threads(job.Threads);
         Batcher = new MicroBatcher(openDevice(job.Device));
-        _plan = new(ReadPlan);
         _training = new(() =>
             TrainingPlanner.Plan(job.ParseConfig(), job.Dataset, dataDecides: job.DataDecides)
         );
-        _network = new(LoadNetwork);
     }
-
-    /// <summary>The plan of the trained model. An ensemble has none; its members are in <see cref="Training"/>.</summary>
-    public ModelPlan Plan => _plan.Value;
 
     /// <summary>The version's configuration, planned again on its dataset. It must not have a warm start.</summary>
     public TrainingPlan Training => _training.Value;
-
-    /// <summary>The network with the version's weights. They require no gradients, so a backward pass computes only those of the inputs.</summary>
-    public Network Network => _network.Value;
 
     /// <summary>Runs batches on the slot's device.</summary>
     public MicroBatcher Batcher { get; }
@@ -67,12 +61,49 @@ internal sealed class AnalysisContext : IDisposable
         _observer.OnActivity();
     }
 
+    /// <summary>Runs an analysis on the version's model. Its weights require no gradients, so a backward pass computes only those of the inputs.</summary>
+    /// <param name="graph">The plan of an ONNX graph; null for a configured network.</param>
+    /// <param name="analysis">Gets the model, and the most rows that one backward pass may have.</param>
+    /// <param name="skipped">Gets the reason why a graph cannot be analyzed. Only running a user's graph shows some of them.</param>
+    public TResult Differentiate<TResult>(
+        AnalyzedGraph? graph,
+        Func<TrainableModel, int, TResult> analysis,
+        Func<string, TResult> skipped
+    )
+    {
+        if (graph is null)
+        {
+            using var network = LoadNetwork();
+            return analysis(network, int.MaxValue);
+        }
+
+        try
+        {
+            var loader = new GraphLoader(
+                graph,
+                TrainableGraph.Read(_job.Analysis!.OnnxPath),
+                _budget,
+                Device
+            );
+            using var model = loader.Load();
+            Pulse();
+            return analysis(model, loader.Check(model, EncodeFeatures(graph.Rows, graph.Plan)));
+        }
+        catch (InvalidInputException error)
+        {
+            return skipped(error.Message);
+        }
+    }
+
+    /// <summary>Encodes the features of rows, which need no label columns.</summary>
+    public SplitTable EncodeFeatures(ReportRows rows, ModelPlan plan) =>
+        Encode(rows, plan with { Heads = [] });
+
     /// <summary>Encodes rows as training does, in their order. They must have their label column.</summary>
     /// <param name="rows">The rows.</param>
-    /// <param name="plan">The model to encode them for; null: <see cref="Plan"/>.</param>
-    public SplitTable Encode(ReportRows rows, ModelPlan? plan = null)
+    /// <param name="plan">The model to encode them for.</param>
+    public SplitTable Encode(ReportRows rows, ModelPlan plan)
     {
-        plan ??= Plan;
         var columns = plan
             .Inputs.Select(input => input.Column)
             .Concat(TableFiller.TargetColumns(plan))
@@ -116,12 +147,6 @@ internal sealed class AnalysisContext : IDisposable
     public IFittedModel Train(TrainingPlan plan, SplitTable rows, SplitTable validation) =>
         new NetworkTrainer(_job, _observer, _time, () => Batcher).Learn(plan, rows, validation);
 
-    public void Dispose()
-    {
-        if (_network.IsValueCreated)
-            _network.Value.Parameters.Dispose();
-    }
-
     private ModelPlan ReadPlan()
     {
         using var onnx = File.OpenRead(_job.Analysis!.OnnxPath);
@@ -133,11 +158,12 @@ internal sealed class AnalysisContext : IDisposable
 
     private Network LoadNetwork()
     {
-        if (Plan.Trees is not null)
+        var plan = ReadPlan();
+        if (plan.Trees is not null)
             throw new InvalidInputException("A tree model has no gradients.");
 
-        var file = SafetensorsFile.Read(_job.Analysis!.WeightsPath);
-        var parameters = NetworkParameters.Initialize(Plan, seed: 0, Device);
+        var file = SafetensorsFile.Read(_job.Analysis!.WeightsPath!);
+        var parameters = NetworkParameters.Initialize(plan, seed: 0, Device);
         parameters.Set([
             .. parameters.All.Select(parameter =>
                 file.Get(parameter.Spec.Name).AsSingles().ToArray()
@@ -145,6 +171,6 @@ internal sealed class AnalysisContext : IDisposable
         ]);
         foreach (var parameter in parameters.Trained)
             parameter.Tensor.requires_grad = false;
-        return new Network(Plan, parameters);
+        return new Network(plan, parameters);
     }
 }

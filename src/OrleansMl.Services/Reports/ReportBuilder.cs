@@ -3,7 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
+using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
@@ -20,6 +22,7 @@ internal sealed partial class ReportBuilder(
     IGrainFactory grains,
     ILocalArtifacts artifacts,
     ITrainingMetricsStore curves,
+    IClusterUpgrade upgrade,
     TimeProvider time,
     ILogger<ReportBuilder> logger,
     IInferenceEngine? engine = null
@@ -109,6 +112,12 @@ internal sealed partial class ReportBuilder(
             () => new ReportScoring(data, general, time).Complete(context, session),
             stop
         );
+        if (context is { NetworkObstacle: null, Plan: null or { Graph: not null } })
+            context = await ScoringCalls.OffPoolAsync(
+                () => AnalyzedGraphPlanner.Complete(context, onnx.Path, data.Mapping, data.Reader),
+                stop
+            );
+
         return await WriteAsync(context, general, obstacle: null, progress) with
         {
             Dataset = dataset.Id,
@@ -135,17 +144,13 @@ internal sealed partial class ReportBuilder(
         var isTrainedHere = version is { Lineage.Config: not null, Weights: not null };
         var plan = isTrainedHere ? await ScoringCalls.OffPoolAsync(ReadPlan, stop) : null;
 
-        string? workerObstacle = null;
-        if (!isTrainedHere)
-            workerObstacle = "the model was imported, so the report can use only its predictions";
-        else if (worker is null)
-            workerObstacle = "it is part of the full report (--full)";
-
+        var workerObstacle = worker is null ? "it is part of the full report (--full)" : null;
         var networkObstacle = plan switch
         {
             null when isTrainedHere =>
                 "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
             { Trees: not null } => "a tree model has no gradients",
+            null when worker is not null => await FindImportObstacleAsync(stop),
             _ => workerObstacle,
         };
         return new ReportContext
@@ -161,8 +166,10 @@ internal sealed partial class ReportBuilder(
             OpenOnnx = () => File.OpenRead(onnx.Path),
             Dataset = subject.Dataset,
             MembershipObstacle = subject.Obstacle,
-            Worker = workerObstacle is null ? worker : null,
-            WorkerObstacle = workerObstacle,
+            Worker = worker,
+            RetrainingObstacle = isTrainedHere
+                ? workerObstacle
+                : "the model was imported, so its training cannot be repeated",
             NetworkObstacle = networkObstacle,
             Stop = stop,
         };
@@ -172,6 +179,18 @@ internal sealed partial class ReportBuilder(
             using var file = File.OpenRead(onnx.Path);
             return PlanFile.Find(file);
         }
+    }
+
+    /// <summary>A cluster that only serves imported models has no worker, and its reports must not wait for one.</summary>
+    private async Task<string?> FindImportObstacleAsync(CancellationToken stop)
+    {
+        if (!await upgrade.KnowsAsync(IClusterUpgrade.Since030, stop))
+            return "gradients of imported models are available once the cluster's upgrade is finished";
+
+        var pool = await grains.GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key).GetAsync(stop);
+        return pool.Slots.Count == 0
+            ? "no silo in the cluster has a training slot to compute gradients on"
+            : null;
     }
 
     private async Task<ModelReport> WriteAsync(

@@ -45,6 +45,7 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
                 ? RowsIn(60, rowsPerSecond, 2_000_000)
                 : RowsIn(1, rowsPerSecond, 100_000),
             Features = SessionModel.FeaturesOf(data.Mapping),
+            TokenColumns = model.TokenColumns,
             Output = data.Target.Output,
             Label = data.Target.Truth.Name,
             Classes = classes,

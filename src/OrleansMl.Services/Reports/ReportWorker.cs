@@ -40,9 +40,12 @@ internal sealed class ReportWorker(
         using var content = new MemoryStream(request);
         var input = (await store.PutAsync(content, stop)).Id;
         var version = subject.Version;
+
+        // An import has no configuration to plan, and the dataset that it names may be gone.
+        var planned = version.Lineage.Config is null ? null : version.Lineage.Dataset;
         var document = new AnalysisDocument(
             version.Id,
-            version.Lineage.Dataset ?? subject.Dataset!.Id,
+            planned ?? subject.Dataset!.Id,
             analysis,
             input
         );

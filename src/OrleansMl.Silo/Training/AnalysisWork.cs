@@ -90,7 +90,7 @@ internal sealed class AnalysisWork(
         // The request holds the rows, so the worker gets no shards.
         return new AttemptInput
         {
-            Config = version.Lineage.Config!,
+            Config = version.Lineage.Config ?? "",
             DataDecides = version.Lineage.DataDecides,
             UsesSmallTableDefaults = version.Lineage.UsesSmallTableDefaults,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
@@ -106,7 +106,9 @@ internal sealed class AnalysisWork(
                 RequestPath = await files.FetchAsync(document.Request),
                 ResultPath = Path.Combine(scratch, AnalysisDocument.ResultFile),
                 OnnxPath = await files.FetchAsync(version.Onnx),
-                WeightsPath = await files.FetchAsync(version.Weights!.Value),
+                WeightsPath = version.Weights is { } weights
+                    ? await files.FetchAsync(weights)
+                    : null,
             },
         };
     }

@@ -35,7 +35,7 @@ public sealed class ReportPageTests(ConsoleWorld world, Browser browser)
         await tab.SignInAsync(ConsoleWorld.Key, $"/console/models/{ConsoleWorld.Model}");
         await tab.BeLiveAsync();
 
-        // Version 2 was imported, so its full report needs the short one's dataset, but no compute slot.
+        // Version 2 was imported, so its full report needs the short one's dataset.
         await page.GetByLabel("Open the report on version 2").ClickAsync();
         await page.GetByText("Compute the full report").ClickAsync();
         await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Full report" }))

@@ -72,7 +72,7 @@ internal sealed class ExplainedModel(Func<double, double, double, double> formul
             TrainingPredictions = Predict(training),
             Evaluated = evaluated,
             Predictions = Predict(evaluated),
-            WorkerObstacle = "there is no worker",
+            RetrainingObstacle = "there is no worker",
         };
 
     public ReportPredictions Predict(ReportRows rows) => Predict(Encode(rows));

@@ -1,9 +1,13 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.FineTuning;
+using OrleansMl.Engines.Torch.Tests.Reports;
 using OrleansMl.Engines.Torch.Tests.Training;
 using TorchSharp;
 
@@ -54,6 +58,49 @@ public sealed class DevicePlacementTests : IDisposable
     [InlineData("graph-private")]
     public void Random_training_on_another_device_exports_a_valid_model(string path) =>
         TrainingBench.CheckExport(_paths.Train(path, StrictDevice.Options));
+
+    [Theory]
+    [InlineData("input_ids")]
+    [InlineData("image")]
+    public void Gradient_reports_on_another_device_match_the_cpu(string input)
+    {
+        var isImage = input == "image";
+        using var bench = new ReportBench(
+            isImage ? Examples.Corners(20, 0, 8) : TinyGraph.Texts(new MemoryDataset(20, 0, 8)),
+            "label"
+        )
+        {
+            Options = new()
+            {
+                Model = "m",
+                Full = true,
+                IgSteps = 2,
+                AttackSteps = 2,
+                AttackQueries = 1,
+            },
+        };
+        var (context, _) = bench.Train(
+            "input_features: all\noutput_features: [{ name: label, type: category }]\nstart_from: imported\ntrainer: { epochs: 3, batch_size: 10 }",
+            (isImage ? TinyGraph.Convolutional(Examples.Side, 4) : TinyGraph.Encoder(3)).Import(
+                bench.Training
+            )
+        );
+
+        var expected = Analyze();
+        bench.Engine = StrictDevice.Options;
+
+        Assert.Equal(expected, Analyze(), (a, b) => Math.Abs(a - b) < 1e-4);
+
+        double[] Analyze()
+        {
+            var report = ReportBench.Write(context, new GradientSection(), new RobustnessSection());
+            return
+            [
+                .. ReportBench.Column(report, "integrated_gradients", input),
+                isImage ? ReportBench.Metric(report, "pgd_accuracy") : 0,
+            ];
+        }
+    }
 
     [Fact]
     public void Gradient_accumulation_on_another_device_matches_the_cpu()

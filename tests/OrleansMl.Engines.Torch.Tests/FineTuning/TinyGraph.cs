@@ -175,6 +175,13 @@ internal sealed class TinyGraph
             .ToDictionary(tensor => tensor.Name, tensor => model.ReadFloats(tensor));
     }
 
+    /// <summary>Adds an input of one number that no node reads.</summary>
+    public TinyGraph WithUnusedInput(string name)
+    {
+        Input(name, "FP32", -1, 1);
+        return this;
+    }
+
     /// <summary>Marks weights as frozen by their author.</summary>
     public TinyGraph Freeze(string prefix)
     {

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Interpretability;
+using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving.Explanations;
 
 namespace OrleansMl.Core.Reports.Interpretability;
@@ -25,7 +26,11 @@ internal sealed class ExplainedSample
         );
         Rows = Shuffle(context.Evaluated, limit, context.Seed);
         Background = Shuffle(context.Background, Math.Min(limit, BackgroundRows), context.Seed + 1);
-        BatchRows = Math.Clamp(BatchElements / elements, 1, 4_096);
+        BatchRows = Math.Clamp(
+            BatchElements / SessionModel.CostOfRow(context.Features, context.TokenColumns),
+            1,
+            4_096
+        );
 
         var all = ReportRows.Concat([Rows, Background]);
         Table = new FeatureTable(context.Version.Signature, context.Model.Encode(all));

@@ -163,7 +163,10 @@ internal sealed class FeatureImportance(
     private bool AddDominant(SectionWriter section, double loss, double increase)
     {
         var (name, fraction) = (sample.Names[Ranking[0]], shap[Ranking[0]] / _total);
-        if (shap.Length < 3 || fraction < DominantFraction)
+
+        // Token IDs and their masks are one text.
+        var repeated = Math.Max(0, sample.Names.Intersect(context.TokenColumns).Count() - 1);
+        if (shap.Length - repeated < 3 || fraction < DominantFraction)
             return false;
 
         var isLeak = increase > 0 && loss <= SuspiciousLoss * (loss + increase);
@@ -198,7 +201,10 @@ internal sealed class FeatureImportance(
                     increases.GetValueOrDefault(feature).Mean
                     <= UnusedFraction * Math.Abs(largestIncrease)
                 )
-                .Select(feature => $"'{sample.Names[feature]}'"),
+                .Select(feature => sample.Names[feature])
+                // A graph needs its masks and token types even where they change nothing.
+                .Where(name => !context.TokenColumns.Contains(name))
+                .Select(name => $"'{name}'"),
         ];
         section.AddMetric("unused_features", "Features with no measurable effect", unused.Count);
         if (unused.Count == 0 || !isReported)

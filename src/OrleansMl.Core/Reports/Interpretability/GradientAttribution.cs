@@ -12,4 +12,9 @@ public sealed record GradientAttribution(
     double[] Inputs,
     double[] Pixels,
     double[] Saliency
-);
+)
+{
+    /// <summary>For each column of token IDs, the sum over each token's embedding; empty if it was not requested.</summary>
+    public IReadOnlyDictionary<string, double[]> Tokens { get; init; } =
+        new Dictionary<string, double[]>();
+}

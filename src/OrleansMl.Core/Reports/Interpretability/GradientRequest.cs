@@ -1,3 +1,5 @@
+using OrleansMl.Core.Reports.Gradients;
+
 namespace OrleansMl.Core.Reports.Interpretability;
 
 /// <summary>Asks a worker for a network's integrated gradients, saliency and activations.</summary>
@@ -21,9 +23,12 @@ public sealed record GradientRequest
     /// <summary>The number of points on the path from the baseline.</summary>
     public required int Steps { get; init; }
 
-    /// <summary>The number of explained rows whose images get a value per pixel.</summary>
+    /// <summary>The number of explained rows that also get a value per pixel and per token.</summary>
     public required int Images { get; init; }
 
     /// <summary>The layer whose activations are wanted; null: none.</summary>
     public string? Layer { get; init; }
+
+    /// <summary>The ONNX graph to differentiate; null for a configured network.</summary>
+    public AnalyzedGraph? Graph { get; init; }
 }

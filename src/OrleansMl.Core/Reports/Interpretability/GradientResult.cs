@@ -6,4 +6,8 @@ namespace OrleansMl.Core.Reports.Interpretability;
 public sealed record GradientResult(
     IReadOnlyList<GradientAttribution> Rows,
     IReadOnlyList<float[]> Activations
-);
+)
+{
+    /// <summary>Why the analysis could not run on an ONNX graph; null if it ran.</summary>
+    public string? Obstacle { get; init; }
+}

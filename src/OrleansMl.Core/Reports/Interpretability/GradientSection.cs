@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Interpretability;
+using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 
@@ -27,23 +28,44 @@ public sealed class GradientSection : IReportSection
         var wantsLayer = context.Options.Layer is not null || context.Options.Units.Count > 0;
         if (context.NetworkObstacle is { } obstacle)
         {
-            if (wantsLayer || context.Plan is { Trees: null })
+            if (
+                wantsLayer
+                || context.Plan is { Trees: null }
+                || context.Version.Lineage.Config is null
+            )
                 section.Skip("integrated gradients and activations", obstacle);
             return;
         }
 
-        var plan = context.Plan!;
-        var image = plan.Inputs.FirstOrDefault(input => input.Transform is ImageTransform);
+        var plan = context.Graph?.Plan ?? context.Plan!;
+        var image = plan.Inputs.FirstOrDefault(input =>
+            input.Transform is ImageTransform && !Unexplained(context).Contains(input.Column)
+        );
         var layer =
-            wantsLayer || image is not null ? ChooseLayer(plan, context.Options.Layer) : null;
+            context.Graph is null && (wantsLayer || image is not null)
+                ? ChooseLayer(plan, context.Options.Layer)
+                : null;
+        if (layer is null && wantsLayer)
+            section.Skip(
+                "activations",
+                "only the layers of configured networks can be inspected, not those of an ONNX graph"
+            );
+
         var request = CreateRequest(context, image is not null, layer);
         var result = context.Worker!.Run<GradientRequest, GradientResult>(
             GradientRequest.Analysis,
             request
         );
 
+        if (FindObstacle(result) is { } reason)
+        {
+            section.Skip("integrated gradients", reason);
+            return;
+        }
+
         AddCompleteness(context, request, result, section);
         AddInputs(context, request, result, section);
+        TokenAttributions.Write(context, request, result, section);
         var images = image is null
             ? null
             : new ImageColumn(request.Rows, request.Rows.IndexOf(image.Column));
@@ -55,6 +77,18 @@ public sealed class GradientSection : IReportSection
                 section
             );
     }
+
+    private static string? FindObstacle(GradientResult result) =>
+        result.Obstacle
+        ?? (
+            result.Rows.All(row => Array.TrueForAll(row.Inputs, double.IsFinite))
+                ? null
+                : "the model's gradients are NaN or infinite between the baseline and some rows"
+        );
+
+    /// <summary>Returns the columns that keep their values along the path, because the graph has no gradient for them.</summary>
+    private static IReadOnlyList<string> Unexplained(ReportContext context) =>
+        context.Graph?.ColumnsOf(input => !input.HasAttributions()) ?? [];
 
     /// <summary>Returns the named layer, or else the last activation, whose units are the most abstract.</summary>
     private static NetworkLayer ChooseLayer(ModelPlan plan, string? name)
@@ -75,6 +109,15 @@ public sealed class GradientSection : IReportSection
     )
     {
         var explained = hasImage ? 32 : 200;
+
+        // Each step is a pass through the model, and a pretrained graph can be very slow.
+        if (context.Graph is not null)
+            explained = Math.Clamp(
+                context.PredictionBudget / context.Options.IgSteps,
+                ShownImages,
+                explained
+            );
+
         var scanned = Math.Clamp(
             ScannedElements / context.Features.Sum(ColumnRows.WidthOf),
             32,
@@ -108,6 +151,7 @@ public sealed class GradientSection : IReportSection
             Steps = context.Options.IgSteps,
             Images = ShownImages,
             Layer = layer?.Name,
+            Graph = context.Graph,
         };
     }
 
@@ -139,6 +183,14 @@ public sealed class GradientSection : IReportSection
         section.AddNote(
             $"Integrated gradients were computed for {result.Rows.Count} rows, and explain {score}. The integration takes {request.Steps} Gauss-Legendre steps from a baseline input to the actual input. For images, the baseline is a black image. For other inputs, it is the mean of the background rows. A row's attributions should add up to the change in model output from the baseline to that row. The largest mismatch is {errors.Max():G2}."
         );
+        if (context.Graph?.ColumnsOf(input => input.Embeddings.Count > 0) is [_, ..] embedded)
+            section.AddNote(
+                $"The attributions of {ImportedColumns.Quote(embedded)} are those of their embeddings. The baseline is the mean embedding at each position."
+            );
+        if (Unexplained(context) is [_, ..] unexplained)
+            section.AddNote(
+                $"These columns get no integrated gradients and keep their values in the baseline, because the model takes them as masks or integers: {ImportedColumns.Quote(unexplained)}."
+            );
         if (relative > AcceptableError)
             section.AddNote(
                 $"The attributions should add up to the change in model output, but they are off by {relative:0%} (the completeness error). Raise ig_steps for more accurate integrated gradients."
@@ -152,7 +204,15 @@ public sealed class GradientSection : IReportSection
         SectionWriter section
     )
     {
-        string[] names = [.. context.Plan!.Inputs.Select(input => input.Column)];
+        var inputs = (context.Graph?.Plan ?? context.Plan!).Inputs;
+        var unexplained = Unexplained(context);
+        int[] explained =
+        [
+            .. Enumerable
+                .Range(0, inputs.Count)
+                .Where(i => !unexplained.Contains(inputs[i].Column)),
+        ];
+        var names = Array.ConvertAll(explained, i => inputs[i].Column);
         section.AddData(
             new ReportTable
             {
@@ -168,7 +228,7 @@ public sealed class GradientSection : IReportSection
                                 context.Classes.ElementAtOrDefault(request.Classes[i]),
                                 row.Score,
                                 row.Baseline,
-                                .. row.Inputs.Select(value => (ReportCell)value),
+                                .. explained.Select(input => (ReportCell)row.Inputs[input]),
                             ]
                     ),
                 ],
@@ -179,7 +239,11 @@ public sealed class GradientSection : IReportSection
 
         var top = names
             .Select(
-                (name, i) => (Name: name, Mean: result.Rows.Average(row => Math.Abs(row.Inputs[i])))
+                (name, i) =>
+                    (
+                        Name: name,
+                        Mean: result.Rows.Average(row => Math.Abs(row.Inputs[explained[i]]))
+                    )
             )
             .OrderByDescending(input => input.Mean)
             .Take(20)

@@ -90,7 +90,7 @@ internal static class ShadowAttack
             { Options.ShadowModels: 0 } => "shadow_models is 0",
             _ when ReportTarget.ConfigOf(context.Version)?.StartFrom is not null =>
                 "shadow models are trained from scratch, so they would not resemble this fine-tuned version",
-            _ => context.WorkerObstacle,
+            _ => context.RetrainingObstacle,
         };
 
     /// <summary>Returns the number of models and of rows per model. To fit the budget, it reduces the models first.</summary>

@@ -92,7 +92,7 @@ internal sealed class AttackAnalysis
             .ToList();
         if (unchanged.Count > 0)
             _section.AddNote(
-                $"These columns were not attacked: {ImportedColumns.Quote(unchanged)}. Attacks skip dates and constants. They also skip an integer column if ε is too small to change it by 1."
+                $"These columns were not attacked: {ImportedColumns.Quote(unchanged)}. Attacks skip dates, constants, token IDs and masks. They also skip an integer column if ε is too small to change it by 1."
             );
     }
 
@@ -213,19 +213,45 @@ internal sealed class AttackAnalysis
         );
     }
 
-    private void GradientAttacks(AttackedRows clean)
+    private void GradientAttacks(AttackedRows all)
     {
+        const string Title = "FGSM and PGD";
+        var discrete = DiscreteColumns();
+        var attacked = _features
+            .Where(feature => feature.Range is not null && !discrete.Contains(feature.Column.Name))
+            .ToList();
+        if (!attacked.Exists(feature => feature.MovesAt(_epsilon)))
+        {
+            _section.Skip(
+                Title,
+                "the model takes the columns that can change as integers, which have no gradients"
+            );
+            return;
+        }
+
         // Rows that are already misclassified stay so, which includes those of classes that the model lacks.
+        var clean = LimitGradientRows(all);
         var open = clean.Open(_context);
-        var ranges = _features
-            .Where(feature => feature.Range is not null)
+        var ranges = attacked
             .DistinctBy(feature => feature.Column.Name)
             .ToDictionary(feature => feature.Column.Name, feature => feature.Range!);
         var result = _context.Worker!.Run<GradientAttackRequest, GradientAttackResult>(
             GradientAttackRequest.Analysis,
             new(clean.Rows.Take(open), _context.Output, ranges, _strengths, _options.AttackSteps)
+            {
+                Graph = _context.Graph,
+            }
         );
+        if (result.Obstacle is { } obstacle)
+        {
+            _section.Skip(Title, obstacle);
+            return;
+        }
 
+        if (discrete.Count > 0)
+            _section.AddNote(
+                $"FGSM and PGD do not change these columns, because the model takes them as integers: {ImportedColumns.Quote(discrete)}."
+            );
         AddCurve(
             new("fgsm", "FGSM", clean, [.. result.Fgsm.Select(Merge)]),
             $"under FGSM at ε = {_epsilon}"
@@ -242,6 +268,33 @@ internal sealed class AttackAnalysis
                 errors[open[at]] = Math.Max(errors[open[at]], found[at]);
             return errors;
         }
+    }
+
+    /// <summary>Returns the columns that the query attack changes, but that have no gradients.</summary>
+    private List<string> DiscreteColumns() =>
+        [
+            .. _features
+                .Where(feature => feature.MovesAt(_strengths[^1]))
+                .Select(feature => feature.Column.Name)
+                .Intersect(_context.Graph?.ColumnsOf(input => !input.HasGradients()) ?? []),
+        ];
+
+    /// <summary>A pretrained graph can be so slow that the default number of rows would take hours.</summary>
+    private AttackedRows LimitGradientRows(AttackedRows all)
+    {
+        var passes = _strengths.Length * (_options.AttackSteps + 1);
+        var affordable = Math.Max(
+            RobustnessSection.MinimumRows,
+            _context.PredictionBudget / passes
+        );
+        if (_context.Graph is null || _options.AttackRows is not null || affordable >= all.Count)
+            return all;
+
+        var clean = all.First(affordable);
+        _section.AddNote(
+            $"FGSM and PGD use the first {clean.Count:N0} of the {all.Count:N0} rows, because the model is slow. Before any attack, the {_score.Name} on these rows is {_score.Format(_score.Of(clean.Errors))}. To attack more rows, set attack_rows."
+        );
+        return clean;
     }
 
     private void AddCurve(AttackCurve curve, string condition)
@@ -299,11 +352,14 @@ internal sealed class AttackAnalysis
     /// <summary>Warns if the attack without gradients beats PGD on the same rows.</summary>
     private void AddMasking()
     {
-        if (_curves is not [{ Name: "query" } query, .., { Name: "pgd" } pgd])
+        if (
+            _curves is not [{ Name: "query" } query, .., { Name: "pgd" } pgd]
+            || DiscreteColumns().Count > 0
+        )
             return;
 
-        var queried = query.Errors[_main];
-        var followed = pgd.Errors[_main][..queried.Length];
+        var rows = Math.Min(query.Clean.Count, pgd.Clean.Count);
+        var (queried, followed) = (query.Errors[_main][..rows], pgd.Errors[_main][..rows]);
         var missed = queried.Zip(followed).Count(pair => pair.First > pair.Second);
         var isMasked = _score.IsAccuracy
             ? missed >= Math.Max(MaskedRows, MaskedShare * queried.Length)

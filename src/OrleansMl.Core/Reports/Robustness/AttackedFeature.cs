@@ -45,7 +45,7 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
     )
     {
         var feature = new AttackedFeature(index, column, FeatureRole.Fixed);
-        if (column.Kind is ColumnKind.Date)
+        if (column.Kind is ColumnKind.Date || context.TokenColumns.Contains(column.Name))
             return feature;
         if (column.Kind is ColumnKind.Image)
             return feature with { Role = FeatureRole.Image, Range = PerturbationRange.Pixels };

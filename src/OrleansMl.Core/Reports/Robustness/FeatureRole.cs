@@ -3,7 +3,7 @@ namespace OrleansMl.Core.Reports.Robustness;
 /// <summary>How attacks and corruptions treat a feature.</summary>
 internal enum FeatureRole
 {
-    /// <summary>It never changes: a date, or a column without values.</summary>
+    /// <summary>It never changes: a date, token IDs, a mask, or a column without values.</summary>
     Fixed,
 
     /// <summary>Its pixels change by up to ε.</summary>

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Training.Adversarial;
 
 namespace OrleansMl.Core.Reports.Robustness;
@@ -18,4 +19,7 @@ public sealed record GradientAttackRequest(
 {
     /// <summary>The name under which workers list the analysis.</summary>
     public const string Analysis = "attack";
+
+    /// <summary>The ONNX graph to differentiate; null for a configured network.</summary>
+    public AnalyzedGraph? Graph { get; init; }
 }

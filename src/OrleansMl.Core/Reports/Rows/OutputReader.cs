@@ -63,6 +63,9 @@ internal sealed class OutputReader
     /// <summary>The outputs to request from the model.</summary>
     public IReadOnlyList<string> Outputs => [.. new[] { _label, _scores }.OfType<string>()];
 
+    /// <summary>The output with the class scores or the predicted number; null if the model returns only classes.</summary>
+    public string? Scores => _scores;
+
     /// <summary>Returns a row's ground truth; NaN if it is missing.</summary>
     public double ReadTruth(ColumnBatch column, int row)
     {

@@ -1,8 +1,10 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Reports.Rows;
 
@@ -11,6 +13,9 @@ internal sealed class SessionModel : IReportModel
 {
     // Small batches keep a convolution's activations in the CPU cache.
     private const int BatchValues = 65_536;
+
+    /// <summary>A token becomes an embedding, so it takes at least as much memory as this many numbers.</summary>
+    private const int TokenCost = 64;
 
     private readonly IInferenceSession _session;
     private readonly DatasetInputs _mapping;
@@ -29,15 +34,34 @@ internal sealed class SessionModel : IReportModel
         var features = FeaturesOf(mapping);
         var positions = features.Index().ToDictionary(pair => pair.Item.Name, pair => pair.Index);
         _featureOfInput = [.. mapping.Columns.Select(column => positions[column.Name])];
-        BatchRows = Math.Clamp(
-            BatchValues / Math.Max(1, features.Sum(ColumnRows.WidthOf)),
-            16,
-            2_048
-        );
+        TokenColumns =
+        [
+            .. PackedInputs
+                .Expand(mapping.Signature)
+                .Inputs.Zip(mapping.Columns)
+                .Where(pair => pair.Second.Kind is ColumnKind.Vector && TakesTokens(pair.First))
+                .Select(pair => pair.Second.Name),
+        ];
+        BatchRows = Math.Clamp(BatchValues / CostOfRow(features, TokenColumns), 16, 2_048);
     }
 
     /// <summary>The number of rows per call of the engine.</summary>
     public int BatchRows { get; }
+
+    /// <summary>See <see cref="ReportContext.TokenColumns"/>.</summary>
+    public IReadOnlyList<string> TokenColumns { get; }
+
+    /// <summary>Returns the number of input values that one row counts as when a batch is sized.</summary>
+    public static int CostOfRow(
+        IReadOnlyList<DatasetColumn> features,
+        IReadOnlyList<string> tokenColumns
+    ) =>
+        Math.Max(
+            1,
+            features.Sum(column =>
+                ColumnRows.WidthOf(column) * (tokenColumns.Contains(column.Name) ? TokenCost : 1)
+            )
+        );
 
     /// <summary>Returns the columns that a model reads. Several inputs may read the same one.</summary>
     public static IReadOnlyList<DatasetColumn> FeaturesOf(DatasetInputs mapping) =>
@@ -86,6 +110,10 @@ internal sealed class SessionModel : IReportModel
             ? throw new InvalidInputException($"The model cannot score a row: {first.Text}.")
             : read.Tensors;
     }
+
+    private static bool TakesTokens(TensorSignature input) =>
+        !input.Datatype.StartsWith("FP", StringComparison.Ordinal)
+        || GraphInput.IsAttentionMask(input.Name);
 
     private static double[] Join(List<double[]> parts) => [.. parts.SelectMany(part => part)];
 }

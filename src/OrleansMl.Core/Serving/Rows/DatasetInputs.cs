@@ -28,6 +28,9 @@ public sealed class DatasetInputs
     /// <summary>The columns to read, in the order of the inputs that they fill.</summary>
     public IReadOnlyList<DatasetColumn> Columns { get; }
 
+    /// <summary>The model's signature, with the columns that were matched to its inputs.</summary>
+    internal ModelSignature Signature => _signature;
+
     /// <summary>How columns were matched to an imported model's inputs; null: all by their exact names.</summary>
     public string? Note { get; private init; }
 

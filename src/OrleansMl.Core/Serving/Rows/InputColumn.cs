@@ -52,7 +52,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             && column.Kind switch
             {
                 ColumnKind.Image => datatype is "UINT8" or "FP32",
-                ColumnKind.Vector => datatype is "FP32" or "FP64",
+                ColumnKind.Vector => input is { Size: > 0, IsDate: false } && datatype != "BF16",
                 // Moments and numbers have no common unit: only an input of dates takes dates.
                 ColumnKind.Date => input.Signature.Kind is ColumnKind.Date || input.Size == 0,
                 ColumnKind.Text => input.Signature.Kind is ColumnKind.Date
@@ -85,7 +85,11 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             Data = column.Kind switch
             {
                 ColumnKind.Image => Wide((ReadOnlySpan<byte>)values.Pixels, rows),
-                ColumnKind.Vector => Wide((ReadOnlySpan<float>)values.Vectors, rows),
+                ColumnKind.Vector when input.Signature.Datatype is "FP32" or "FP64" => Wide(
+                    (ReadOnlySpan<float>)values.Vectors,
+                    rows
+                ),
+                ColumnKind.Vector => Elements(values.Vectors, rows, refused),
                 _ => Cells(values, rows, refused, unseen, imputed),
             },
         };
@@ -139,6 +143,42 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             data.Advance(written);
         }
         return data.WrittenMemory;
+    }
+
+    /// <summary>Converts vectors to a datatype that cannot hold every float, as that of token IDs.</summary>
+    private byte[] Elements(
+        ReadOnlySpan<float> values,
+        ReadOnlySpan<int> rows,
+        List<CellNote> refused
+    )
+    {
+        var width = column.Shape.Aggregate(1, (product, d) => product * d);
+        var data = new byte[rows.Length * width * input.Size];
+        for (var i = 0; i < rows.Length; i++)
+        {
+            for (var element = 0; element < width; element++)
+            {
+                var value = values[(rows[i] * width) + element];
+                if (
+                    input.TryWrite(
+                        (double)value,
+                        data.AsSpan(((i * width) + element) * input.Size),
+                        out _
+                    )
+                )
+                    continue;
+
+                refused.Add(
+                    new CellNote(
+                        rows[i],
+                        column.Name,
+                        $"'{column.Name}' contains {value}, expected {input.Expected}"
+                    )
+                );
+                break;
+            }
+        }
+        return data;
     }
 
     private bool TryImpute(ArrayBufferWriter<byte> data)

@@ -176,22 +176,7 @@ internal sealed class GraphHeadPlanner(
         Dictionary<string, (HeadPlan, GraphHead)> offers = [];
         foreach (var (then, source) in start.Plan.Heads.Zip(earlier.Heads))
         {
-            var scores =
-                then.Layers.Count > 0
-                    ? GraphHead.Of(
-                        new GraphReadout(
-                            GraphHead.ScoresOf(then.Name),
-                            GraphPooling.Flatten,
-                            Math.Max(1, then.Classes.Count)
-                        )
-                    )
-                    : source with
-                    {
-                        Readout = source.Readout with
-                        {
-                            Tensor = earlier.FinalName(source.Readout.Tensor),
-                        },
-                    };
+            var scores = earlier.ScoresOf(then, source);
 
             // A flow repeats its configuration, and the cut that created a head must not discard it again.
             var head = heads.FirstOrDefault(now =>

@@ -14,12 +14,24 @@ public sealed record GraphInput(
     bool IsChannelsFirst
 )
 {
+    /// <summary>The tensors in which the graph looks up an embedding for each element. Only reports list them, to differentiate there.</summary>
+    public IReadOnlyList<string> Embeddings { get; init; } = [];
+
     /// <summary>Returns whether the graph takes floating-point numbers here, so that gradients exist.</summary>
     public bool IsContinuous() => Tensor.Datatype is "FP32" or "FP64";
 
+    /// <summary>Returns whether its own gradient is meaningful: it takes floating-point numbers that are neither a mask nor token IDs.</summary>
+    public bool HasGradients() => IsContinuous() && !IsAttentionMask() && Embeddings.Count == 0;
+
+    /// <summary>Returns whether integrated gradients can explain it, directly or through its embeddings.</summary>
+    public bool HasAttributions() => HasGradients() || Embeddings.Count > 0;
+
     /// <summary>Returns whether it marks the tokens that count, as in Hugging Face models.</summary>
-    public bool IsAttentionMask() =>
-        Tensor.Name.EndsWith("attention_mask", StringComparison.Ordinal);
+    public bool IsAttentionMask() => IsAttentionMask(Tensor.Name);
+
+    /// <summary>Returns whether an input's name is that of an attention mask.</summary>
+    internal static bool IsAttentionMask(string name) =>
+        name.EndsWith("attention_mask", StringComparison.Ordinal);
 
     /// <summary>Returns a value that every such input accepts: 1 for an attention mask, and otherwise 0.</summary>
     public int NeutralValue() => IsAttentionMask() ? 1 : 0;

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
@@ -234,15 +235,16 @@ internal sealed class GraphInputPlanner(
         )
             CheckIntegers(column, tensor, range);
 
-        var (transform, width) = TransformOf(column);
+        var (transform, width) = TransformOf(column.Column);
         return new InputPlan(feature.Name, column.Name, transform, [], width)
         {
             Source = column.Column,
         };
     }
 
-    private static (InputTransform, int Width) TransformOf(PlannedColumn column) =>
-        column.Column.Shape switch
+    /// <summary>Returns the transform that leaves a column's values unscaled, and their number per row.</summary>
+    public static (InputTransform Transform, int Width) TransformOf(DatasetColumn column) =>
+        column.Shape switch
         {
             [var height, var width, var channels] => (
                 new ImageTransform(

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Training.FineTuning;
@@ -39,6 +40,23 @@ public sealed record GraphPlan(
     /// <summary>Returns the graph's part of the model's state.</summary>
     public IEnumerable<ParameterSpec> Parameters() =>
         AllWeights().Select(weight => weight.ToSpec());
+
+    /// <summary>Returns where the fine-tuned file has a head's scores.</summary>
+    /// <param name="head">One of the plan's heads.</param>
+    /// <param name="source">What it reads.</param>
+    internal GraphHead ScoresOf(HeadPlan head, GraphHead source) =>
+        head.Layers.Count > 0
+            ? GraphHead.Of(
+                new GraphReadout(
+                    GraphHead.ScoresOf(head.Name),
+                    GraphPooling.Flatten,
+                    Math.Max(1, head.Classes.Count)
+                )
+            )
+            : source with
+            {
+                Readout = source.Readout with { Tensor = FinalName(source.Readout.Tensor) },
+            };
 
     /// <summary>Returns a tensor's name in the fine-tuned file.</summary>
     public string FinalName(string tensor) => Renamed.GetValueOrDefault(tensor, tensor);

@@ -9,43 +9,55 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Reports.Interpretability;
 
 /// <summary>Computes a <see cref="GradientRequest"/>.</summary>
-internal sealed class GradientAnalysis(Network network, torch.Device device, Action pulse)
+/// <param name="model">The model.</param>
+/// <param name="device">Its device.</param>
+/// <param name="pulse">Called for each pass through the model.</param>
+/// <param name="maxRows">The most rows whose gradients fit into memory together.</param>
+internal sealed class GradientAnalysis(
+    TrainableModel model,
+    torch.Device device,
+    Action pulse,
+    int maxRows = int.MaxValue
+)
 {
-    private const int BatchRows = 32;
-
-    private readonly InspectedNetwork _network = new(network);
+    private readonly int _batchRows = Math.Min(32, maxRows);
+    private readonly IInspectedModel _inspected = model.Inspect();
 
     public static GradientResult Run(AnalysisContext context, GradientRequest request) =>
-        new GradientAnalysis(context.Network, context.Device, context.Pulse).Run(
-            request,
-            context.Encode(request.Rows),
-            context.Encode(request.Background)
+        context.Differentiate(
+            request.Graph,
+            (loaded, rows) =>
+                new GradientAnalysis(loaded, context.Device, context.Pulse, rows).Run(
+                    request,
+                    context.EncodeFeatures(request.Rows, loaded.Plan),
+                    context.EncodeFeatures(request.Background, loaded.Plan)
+                ),
+            obstacle => new GradientResult([], []) { Obstacle = obstacle }
         );
 
-    /// <summary>Runs the request on its rows and background, encoded for the network.</summary>
+    /// <summary>Runs the request on its rows and background, encoded for the model.</summary>
     public GradientResult Run(GradientRequest request, SplitTable rows, SplitTable background)
     {
         using var scope = torch.NewDisposeScope();
-        using var assembler = new BatchAssembler(rows, network.Plan);
+        using var assembler = new BatchAssembler(rows, model.Plan);
         var baselines = Baselines(background);
 
         List<GradientAttribution> attributions = [];
-        foreach (var batch in Enumerable.Range(0, request.Classes.Count).Chunk(BatchRows))
+        foreach (var batch in Enumerable.Range(0, request.Classes.Count).Chunk(_batchRows))
         {
             using var batchScope = torch.NewDisposeScope();
-            var inputs = _network.Embed(assembler.Assemble(batch).To(device));
-            attributions.AddRange(Explain(request, batch, inputs, baselines));
+            attributions.AddRange(
+                Explain(request, batch, assembler.Assemble(batch).To(device), baselines)
+            );
         }
 
         List<float[]> activations = [];
-        var layer = NetworkLayer
-            .Of(network.Plan)
-            .FirstOrDefault(each => each.Name == request.Layer);
-        foreach (var batch in Enumerable.Range(0, layer is null ? 0 : rows.Rows).Chunk(BatchRows))
+        var layer = NetworkLayer.Of(model.Plan).FirstOrDefault(each => each.Name == request.Layer);
+        foreach (var batch in Enumerable.Range(0, layer is null ? 0 : rows.Rows).Chunk(_batchRows))
         {
             pulse();
             using var batchScope = torch.NewDisposeScope();
-            var units = _network.Activations(assembler.Assemble(batch).To(device), layer!);
+            var units = _inspected.Activations(assembler.Assemble(batch).To(device), layer!);
             activations.AddRange(
                 ToRows(units).Select(row => Array.ConvertAll(row, value => (float)value))
             );
@@ -53,21 +65,40 @@ internal sealed class GradientAnalysis(Network network, torch.Device device, Act
         return new GradientResult(attributions, activations);
     }
 
-    /// <summary>Returns one row per input tensor: a black image, or else the mean of the background.</summary>
+    /// <summary>Returns one row per input tensor: a black image, or else the mean of the background's values that are not missing.</summary>
     private List<torch.Tensor> Baselines(SplitTable background)
     {
-        using var assembler = new BatchAssembler(background, network.Plan);
-        var batch = assembler.Assemble([.. Enumerable.Range(0, background.Rows)]).To(device);
+        using var assembler = new BatchAssembler(background, model.Plan);
+        List<(torch.Tensor Sum, torch.Tensor Count)> totals = [];
+        foreach (var rows in Enumerable.Range(0, background.Rows).Chunk(_batchRows))
+        {
+            pulse();
+            using var scope = torch.NewDisposeScope();
+            foreach (var (i, x) in _inspected.Embed(assembler.Assemble(rows).To(device)).Index())
+            {
+                var sum = x.detach().masked_fill(x.isnan(), 0).sum(0, keepdim: true);
+                if (i == totals.Count)
+                    totals.Add(
+                        (
+                            torch.zeros_like(sum).MoveToOuterDisposeScope(),
+                            torch.zeros_like(sum).MoveToOuterDisposeScope()
+                        )
+                    );
+
+                totals[i].Sum.add_(sum);
+                totals[i].Count.add_(x.isnan().logical_not().to(sum.dtype).sum(0, keepdim: true));
+            }
+        }
+
         return
         [
-            .. _network
-                .Embed(batch)
-                .Select(
-                    (x, group) =>
-                        _network.Groups[group].Inputs[0].Transform is ImageTransform image
-                            ? Black(image)
-                            : x.mean([0], keepdim: true)
-                ),
+            .. _inspected.Inputs.Zip(
+                totals,
+                (input, total) =>
+                    input.Features[0].Transform is ImageTransform image
+                        ? Black(image)
+                        : total.Sum / total.Count.clamp_min(1)
+            ),
         ];
     }
 
@@ -85,23 +116,35 @@ internal sealed class GradientAnalysis(Network network, torch.Device device, Act
     private List<GradientAttribution> Explain(
         GradientRequest request,
         int[] rows,
-        IReadOnlyList<torch.Tensor> inputs,
-        List<torch.Tensor> baselines
+        Batch batch,
+        List<torch.Tensor> means
     )
     {
-        var head = network.Plan.Heads.First(each => each.Name == request.Output);
+        var head = model.Plan.Heads.First(each => each.Name == request.Output);
         var weights = torch
             .tensor(
                 rows.SelectMany(row => WeightsOf(head, request.Classes[row])).ToArray(),
                 device: device
             )
             .reshape(rows.Length, -1);
+
+        // A graph may impute missing values itself. They stay missing along the path, and so contribute nothing.
+        var inputs = _inspected.Embed(batch);
+        List<torch.Tensor> baselines =
+        [
+            .. inputs.Zip(means, (x, mean) => torch.where(x.isnan(), x, mean)),
+        ];
         var gradients = new IntegratedGradients(Score);
-        var attributions = gradients.Compute(inputs, baselines, request.Steps, pulse);
+        List<torch.Tensor> attributions =
+        [
+            .. gradients
+                .Compute(inputs, baselines, request.Steps, pulse)
+                .Zip(inputs, (values, x) => values.masked_fill(x.isnan(), 0)),
+        ];
 
         var shift = head.TargetShift + (head.TargetOffset ?? 0);
         var (scores, baseScores) = (ToRows(Score(inputs)), ToRows(Score(baselines)));
-        var sums = ToRows(torch.stack([.. attributions.SelectMany(SumsPerInput)], 1));
+        var (sums, tokens) = (SumsPerInput(attributions), SumsPerToken(attributions));
         var (pixels, saliency) = PixelMaps(attributions, gradients.Gradients(inputs));
         return
         [
@@ -114,11 +157,16 @@ internal sealed class GradientAnalysis(Network network, torch.Device device, Act
                         row < request.Images ? pixels.ElementAtOrDefault(i) ?? [] : [],
                         row < request.Images ? saliency.ElementAtOrDefault(i) ?? [] : []
                     )
+                    {
+                        Tokens = tokens
+                            .Where(_ => row < request.Images)
+                            .ToDictionary(column => column.Key, column => column.Value[i]),
+                    }
             ),
         ];
 
         torch.Tensor Score(IReadOnlyList<torch.Tensor> embedded) =>
-            (_network.Forward(embedded, head) * weights).sum(1);
+            (_inspected.Forward(batch, embedded, head) * weights).sum(1);
     }
 
     /// <summary>Returns the weights that turn a head's output into the explained score.</summary>
@@ -132,24 +180,53 @@ internal sealed class GradientAnalysis(Network network, torch.Device device, Act
             _ => [.. head.Classes.Select((_, i) => i == label ? 1f : 0f)],
         };
 
-    private IEnumerable<torch.Tensor> SumsPerInput(torch.Tensor attributions, int group)
+    /// <summary>Returns the attribution of each element of some features, summed over its embedding if it has one.</summary>
+    private static torch.Tensor PerElement(InspectedInput input, torch.Tensor attributions) =>
+        attributions
+            .reshape(attributions.shape[0], input.Features.Sum(feature => feature.Width), -1)
+            .sum(2);
+
+    private double[][] SumsPerInput(List<torch.Tensor> attributions)
     {
-        var inputs = _network.Groups[group].Inputs;
-        return inputs.Count == 1
-            ? [attributions.flatten(1).sum(1)]
-            : attributions
-                .split(inputs.Select(input => (long)input.Width).ToArray(), 1)
-                .Select(part => part.sum(1));
+        var sums = torch.zeros(
+            [attributions[0].shape[0], model.Plan.Inputs.Count],
+            torch.ScalarType.Float64
+        );
+        foreach (var (input, values) in _inspected.Inputs.Zip(attributions))
+        {
+            var parts =
+                input.Features.Count == 1
+                    ? [values.flatten(1)]
+                    : PerElement(input, values)
+                        .split(input.Features.Select(feature => (long)feature.Width).ToArray(), 1);
+            sums.narrow(1, input.First, parts.Length)
+                .add_(torch.stack([.. parts.Select(part => part.sum(1))], 1).detach().cpu());
+        }
+        return ToRows(sums);
     }
+
+    /// <summary>Returns rows × positions for each column of token IDs. A graph may look one up in several tables.</summary>
+    private Dictionary<string, double[][]> SumsPerToken(List<torch.Tensor> attributions) =>
+        _inspected
+            .Inputs.Zip(attributions)
+            .Where(each => each.First.HasTokens)
+            .GroupBy(
+                each => each.First.Features[0].Column,
+                each => PerElement(each.First, each.Second)
+            )
+            .ToDictionary(
+                column => column.Key,
+                column => ToRows(column.Aggregate((sum, next) => sum + next))
+            );
 
     private (double[][] Pixels, double[][] Saliency) PixelMaps(
         IReadOnlyList<torch.Tensor> attributions,
         IReadOnlyList<torch.Tensor> gradients
     )
     {
-        foreach (var (group, inputs) in _network.Groups.Index())
+        foreach (var (group, input) in _inspected.Inputs.Index())
         {
-            if (inputs.Inputs[0].Transform is not ImageTransform image)
+            if (input.Features[0].Transform is not ImageTransform image)
                 continue;
 
             // The gradient is reported for pixels from 0 to 1, not for standardized ones.

@@ -8,7 +8,7 @@ internal sealed class IntegratedGradients(Func<IReadOnlyList<torch.Tensor>, torc
 {
     /// <summary>Returns an attribution for each element of each input. They belong to the caller's dispose scope.</summary>
     /// <param name="inputs">Float tensors with the rows in the first dimension.</param>
-    /// <param name="baselines">For each input, one row.</param>
+    /// <param name="baselines">For each input, one row or as many as it has.</param>
     /// <param name="steps">The number of points of the Gauss-Legendre rule.</param>
     /// <param name="onStep">Called before each point.</param>
     public IReadOnlyList<torch.Tensor> Compute(
@@ -37,7 +37,8 @@ internal sealed class IntegratedGradients(Func<IReadOnlyList<torch.Tensor>, torc
     public IReadOnlyList<torch.Tensor> Gradients(IReadOnlyList<torch.Tensor> inputs)
     {
         List<torch.Tensor> leaves = [.. inputs.Select(input => input.detach().requires_grad_())];
-        score(leaves).sum().backward();
+        if (score(leaves).sum() is { requires_grad: true } total)
+            total.backward();
         return leaves.ConvertAll(leaf => leaf.grad ?? torch.zeros_like(leaf));
     }
 }

@@ -1,28 +1,44 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Engines.Torch.Attacks;
+using OrleansMl.Engines.Torch.Models;
 
 namespace OrleansMl.Engines.Torch.Reports.Robustness;
 
 /// <summary>Runs FGSM and PGD for a model report.</summary>
 internal static class AttackAnalysis
 {
-    public static GradientAttackResult Run(AnalysisContext context, GradientAttackRequest request)
+    public static GradientAttackResult Run(
+        AnalysisContext context,
+        GradientAttackRequest request
+    ) =>
+        context.Differentiate(
+            request.Graph,
+            (model, maxRows) => Attack(context, request, model, maxRows),
+            obstacle => new GradientAttackResult([], []) { Obstacle = obstacle }
+        );
+
+    private static GradientAttackResult Attack(
+        AnalysisContext context,
+        GradientAttackRequest request,
+        TrainableModel model,
+        int maxRows
+    )
     {
-        var output = context.Plan.Heads.Select(head => head.Name).ToList().IndexOf(request.Output);
+        var output = model.Plan.Heads.Select(head => head.Name).ToList().IndexOf(request.Output);
         if (output < 0)
             throw new InvalidInputException(
                 $"Cannot run the adversarial attack: the network has no output '{request.Output}'."
             );
 
-        // The request has the targets, so the rows need not have the label columns of any head.
-        var table = context.Encode(request.Rows, context.Plan with { Heads = [] });
+        var table = context.EncodeFeatures(request.Rows, model.Plan);
         var attack = new GradientAttack(
-            context.Network,
+            model,
             output,
             request.Ranges,
             context.Device,
-            context.Pulse
+            context.Pulse,
+            maxRows
         );
         return new GradientAttackResult(Curve(steps: 1), Curve(request.Steps));
 

@@ -2,20 +2,31 @@ using OrleansMl.Core.Interpretability;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Engines.Torch.Datasets;
-using OrleansMl.Engines.Torch.Models;
 using TorchSharp;
 
-namespace OrleansMl.Engines.Torch.Reports.Interpretability;
+namespace OrleansMl.Engines.Torch.Models;
 
-/// <summary>Runs a network from continuous inputs up to any layer. A category is no continuous input, so its embedding takes its place.</summary>
-internal sealed class InspectedNetwork(Network network)
+/// <summary>Runs a configured network from continuous inputs up to any layer.</summary>
+internal sealed class InspectedNetwork(Network network) : IInspectedModel
 {
     private readonly LayerCompiler _compiler = new(network.Parameters);
 
     /// <summary>The inputs that share each tensor.</summary>
-    public IReadOnlyList<InputGroup> Groups { get; } = InputGroup.Of(network.Plan);
+    private IReadOnlyList<InputGroup> Groups { get; } = InputGroup.Of(network.Plan);
 
-    /// <summary>Returns one float tensor per group.</summary>
+    /// <inheritdoc/>
+    public IReadOnlyList<InspectedInput> Inputs =>
+        [
+            .. Groups.Select(
+                (group, i) =>
+                    new InspectedInput(
+                        Groups.Take(i).Sum(earlier => earlier.Inputs.Count),
+                        group.Inputs
+                    )
+            ),
+        ];
+
+    /// <inheritdoc/>
     public IReadOnlyList<torch.Tensor> Embed(Batch batch) =>
         [
             .. batch.Features.Select(
@@ -29,11 +40,11 @@ internal sealed class InspectedNetwork(Network network)
             ),
         ];
 
-    /// <summary>Returns a head's logits or value from the result of <see cref="Embed"/>.</summary>
-    public torch.Tensor Forward(IReadOnlyList<torch.Tensor> embedded, HeadPlan head) =>
+    /// <inheritdoc/>
+    public torch.Tensor Forward(Batch batch, IReadOnlyList<torch.Tensor> embedded, HeadPlan head) =>
         Run(ParameterNames.Head(head.Name), head.Layers, Combine(embedded));
 
-    /// <summary>Returns a layer's output as rows × units; a channel's is its mean over the image.</summary>
+    /// <inheritdoc/>
     public torch.Tensor Activations(Batch batch, NetworkLayer layer)
     {
         var (layers, input) = InputOf(batch, layer.List);
