@@ -103,3 +103,30 @@ def test_a_transformer_is_fine_tuned_through_a_crash_and_returns_to_pytorch(star
     changed = {name for name, tensor in module.state_dict().items() if not torch.equal(tensor, before[name])}
     matrices = {f"{name}.weight" for name, child in module.named_modules() if isinstance(child, torch.nn.Linear)}
     assert changed == matrices | {"classifier.bias"}
+
+
+def test_a_deployed_classifier_is_replaced_by_its_fine_tuned_version(silo):
+    torch.manual_seed(0)
+    module = torch.nn.Sequential(torch.nn.Linear(2, 8), torch.nn.BatchNorm1d(8), torch.nn.Linear(8, 1))
+    inputs = pd.DataFrame(np.random.default_rng(0).normal(size=(200, 2)), columns=["a", "b c"])
+    rows = inputs.assign(trend=np.where(inputs["a"] > inputs["b c"], "up", "down"))
+    client = orleansml.Client(silo.url, silo.project_key("py", "operator"))
+    client.deploy(module, "py.trend", inputs, classes=["up", "down"], target="trend")
+    client.import_dataset("py.trend", rows)
+
+    run = client.train(
+        model="py.trend",
+        dataset="py.trend",
+        start_from="py.trend",
+        input_features="all",
+        output_features=[{"name": "trend", "type": "category"}],
+        trainer={"epochs": 5, "optimizer": {"learning_rate": 0.02}},
+    )
+
+    # Requests without a version move to the new one only if its inputs and outputs suit the old one's callers.
+    served = client.predict("py.trend", inputs)
+    client.load_weights(run.model, module)
+    expected = module.eval()(torch.tensor(inputs.to_numpy(), dtype=torch.float32)).sigmoid().detach().flatten()
+    assert served.attrs["model"] == run.model
+    assert (served["prediction"] == rows["trend"]).mean() > 0.9
+    np.testing.assert_allclose(served["probability_down"], expected, atol=1e-5)

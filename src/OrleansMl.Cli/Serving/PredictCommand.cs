@@ -1,3 +1,4 @@
+using OrleansMl.Core.Models.Outputs;
 using System.CommandLine;
 using System.Text;
 using System.Text.Json;
@@ -255,13 +256,13 @@ internal static class PredictCommand
             session.Line($"prediction ID for oml feedback: {id}");
     }
 
-    /// <summary>The answers of a model with several outputs; null where the only one says it all.</summary>
+    /// <summary>Lists the predictions of a model with several targets; null if it has one. Vectors, such as logits, appear only in JSON.</summary>
     private static string? All(Prediction prediction)
     {
         if (prediction.Label is null && prediction.Value is null)
             return null;
         var answers = prediction
-            .Outputs.Where(output => !output.Key.Contains("_probabilit", StringComparison.Ordinal))
+            .Outputs.Where(output => output.Value.ValueKind is not JsonValueKind.Array && !ModelOutputs.SuggestsProbabilities(output.Key))
             .ToList();
         return answers.Count > 1
             ? string.Join(

@@ -36,5 +36,5 @@ internal sealed record StoredData(long Offset, long Length, DataType? Type)
 
     /// <summary>Returns the position as an entry of a tensor's <c>external_data</c>.</summary>
     public StringStringEntryProto ToEntry() =>
-        new() { Key = Key, Value = $"{Offset} {Length} {(int)(Type ?? 0)}" };
+        new() { Key = Key, Value = $"{Offset} {Length} {(int)(Type ?? DataType.Undefined)}" };
 }

@@ -105,7 +105,7 @@ public sealed class TrainableGraph
         if (FindUnusableTensor(tensors) is { } unusable)
             return unusable;
 
-        var sizes = InputsOf(tensors).Select(input => input.Shape()?.FirstOrDefault() ?? -1);
+        var sizes = InputsOf(tensors).Select(input => input.Shape() is [var first, ..] ? first : -1);
         if (sizes.FirstOrDefault(size => size > 1) is > 1 and var batchSize)
             return $"its batch size is fixed at {batchSize}; export it with a dynamic batch dimension";
 
@@ -115,7 +115,7 @@ public sealed class TrainableGraph
     }
 
     /// <summary>Returns the value for <see cref="ParametersKey"/>: the file's own list if it has one, and otherwise the weights that were found.</summary>
-    public Dictionary<string, bool> ListWeights() =>
+    public IDictionary<string, bool> ListWeights() =>
         ReadDeclared(Model)
         ?? Parameters
             .Where(parameter => parameter.StatisticOf is null)

@@ -31,6 +31,8 @@ public static class TimedWait
 
         await timer.CancelAsync();
         cancellationToken.ThrowIfCancellationRequested();
+#pragma warning disable MA0100 // The returned task has completed, and does not use the timer.
         return first == elapsed ? null : first;
+#pragma warning restore MA0100
     }
 }

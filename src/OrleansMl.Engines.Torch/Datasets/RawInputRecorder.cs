@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 

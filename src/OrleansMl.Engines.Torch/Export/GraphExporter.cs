@@ -1,3 +1,4 @@
+using OrleansMl.Core.Graphs.Ir;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
@@ -146,6 +147,12 @@ internal static class GraphExporter
                     output: GraphHead.ScoresOf(head.Name)
                 );
             decoder.Write(head, x);
+        }
+
+        foreach (var name in plan.Graph.DoubleOutputs)
+        {
+            graph.Rename(name, $"{name}/float");
+            writer.Node("Cast", [$"{name}/float"], [GraphWriter.Integer("to", (long)TensorProto.Types.DataType.Double)], name);
         }
 
         var kept = graph.Output.ToDictionary(output => output.Name);

@@ -116,13 +116,20 @@ internal sealed class ModelFiles(string folder)
         Dictionary<string, TensorSignature> signature
     )
     {
-        var floats = MemoryMarshal.AsBytes(prediction.Values.AsSpan()).ToArray();
+        var numbers = signature[head.Type switch
+        {
+            FeatureType.Category => PlanSignature.ProbabilitiesOutput(head),
+            FeatureType.Binary => PlanSignature.ProbabilityOutput(head),
+            _ => head.Name,
+        }];
+        var floats = numbers.Datatype == "FP64"
+            ? MemoryMarshal.AsBytes<double>(Array.ConvertAll(prediction.Values, value => value + (head.TargetOffset ?? 0))).ToArray()
+            : MemoryMarshal.AsBytes(prediction.Values.AsSpan()).ToArray();
         switch (head.Type)
         {
             case FeatureType.Category:
                 var rows = prediction.Classes.Length;
-                yield return Tensor(
-                    signature[PlanSignature.ProbabilitiesOutput(head)],
+                yield return Tensor(numbers,
                     [rows, head.Classes.Count],
                     floats
                 );
@@ -139,8 +146,7 @@ internal sealed class ModelFiles(string folder)
                     );
                 break;
             case FeatureType.Binary:
-                yield return Tensor(
-                    signature[PlanSignature.ProbabilityOutput(head)],
+                yield return Tensor(numbers,
                     [prediction.Values.Length],
                     floats
                 );
@@ -158,14 +164,6 @@ internal sealed class ModelFiles(string folder)
                     signature[head.Name],
                     [prediction.Values.Length / width, width],
                     floats
-                );
-                break;
-            case FeatureType.Number when head.TargetOffset is { } offset:
-                var doubles = Array.ConvertAll(prediction.Values, value => value + offset);
-                yield return Tensor(
-                    signature[head.Name],
-                    [doubles.Length],
-                    MemoryMarshal.AsBytes(doubles.AsSpan()).ToArray()
                 );
                 break;
             default:

@@ -50,6 +50,7 @@ public static class PlanSignature
                                         ? null
                                         : head.Column,
                                 Tag = head.Tag?.Value,
+ Datatype = plan.Graph?.DoubleOutputs.Contains(output.Name) == true ? "FP64" : output.Datatype,
                             }
                         )
                 ),

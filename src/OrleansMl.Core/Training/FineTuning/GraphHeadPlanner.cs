@@ -1,3 +1,4 @@
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
@@ -36,10 +37,10 @@ internal sealed class GraphHeadPlanner(
         if (heads.Count == 0)
             return [];
 
-        var tensor = OutputOf(output);
+        var (tensor, isNamed) = OutputOf(output);
         var offers =
             From.Take is StartPart.Trunk ? []
-            : start.Plan.Graph is null ? Imported(output, heads, tensor)
+            : start.Plan.Graph is null ? Imported(output, heads, tensor, isNamed)
             : FineTuned(heads);
         List<PlannedHead> planned = [];
         foreach (var head in heads)
@@ -56,31 +57,24 @@ internal sealed class GraphHeadPlanner(
     }
 
     /// <summary>Returns the graph output that belongs to a feature: the one of its name, or else the model's main output.</summary>
-    private string OutputOf(OutputFeatureConfig output)
+    private (string Tensor, bool IsNamed) OutputOf(OutputFeatureConfig output)
     {
-        var outputs = Graph.Source.FloatOutputs;
-        var named =
-            outputs.FirstOrDefault(name => name == output.Name)
-            ?? outputs.FirstOrDefault(name => GraphColumns.Matches(name, output.Name));
-        return named is not null && named != Graph.Signature.LabelOutput
-            ? named
-            : Graph.Signature.ProbabilitiesOutput ?? outputs[0];
+        var scored = ModelOutputs.Describe(Graph.Signature)
+            .Select(each => (each.Name, Scores: (each.Probabilities ?? each.Value).Name))
+            .Where(each => Graph.Source.FloatOutputs.Contains(each.Scores))
+            .ToList();
+        var named = scored.OrderBy(each => each.Name != output.Name).FirstOrDefault(each => GraphColumns.Matches(each.Name, output.Name)).Scores;
+        return (named ?? scored.FirstOrDefault().Scores ?? Graph.Source.FloatOutputs[0], named is not null);
     }
 
     private Dictionary<string, (HeadPlan Then, GraphHead Scores)> Imported(
         OutputFeatureConfig output,
-        IReadOnlyList<HeadPlan> heads,
-        string tensor
-    )
+        IReadOnlyList<HeadPlan> heads, string tensor, bool isNamed)
     {
         // Among several targets, only a name says which one the model was built for.
         if (
             From.Cut is not null
-            || (
-                config.Outputs.Count > 1
-                && !GraphColumns.Matches(tensor, output.Name)
-                && output.Name != Graph.Signature.LabelOutput
-            )
+            || (config.Outputs.Count > 1 && !isNamed)
         )
             return [];
 

@@ -75,7 +75,7 @@ internal sealed class GraphInputPlanner(
     }
 
     private static (List<long>? Shape, bool IsChannelsFirst) FitImage(
-        IReadOnlyList<long> row,
+        List<long> row,
         ImageTransform image
     )
     {

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -70,6 +71,7 @@ internal static class GraphOutputs
         return graph with
         {
             Renamed = renamed,
+            DoubleOutputs = [.. PlanSignature.Of(model).Outputs.Where(output => output.Datatype == "FP32" && start.Graph.Signature.Outputs.Any(before => before.Name == output.Name && before.Datatype == "FP64")).Select(output => output.Name)],
             KeptOutputs =
             [
                 .. kept.Select(output =>
@@ -90,10 +92,8 @@ internal static class GraphOutputs
     private static IEnumerable<TensorSignature> Candidates(ModelStart start)
     {
         var signature = start.Graph!.Signature;
-        return start.Plan.Graph?.KeptOutputs
-            ?? signature.Outputs.Where(output =>
-                output.Name != signature.LabelOutput && output.Name != signature.ProbabilitiesOutput
-            );
+        var replaced = ModelOutputs.Describe(signature).Where(output => output.IsLabeled || output.Name == signature.LabelOutput).SelectMany(output => new[] { output.Value, output.Probabilities });
+        return start.Plan.Graph?.KeptOutputs ?? signature.Outputs.Except(replaced.OfType<TensorSignature>());
     }
 
     // An output with parameters of its own would be stale after training. The features under a new head are too large to return with each prediction.

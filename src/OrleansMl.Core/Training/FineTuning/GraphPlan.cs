@@ -19,6 +19,9 @@ public sealed record GraphPlan(
     /// <summary>The graph's own outputs that are still served, under their final names.</summary>
     public IReadOnlyList<TensorSignature> KeptOutputs { get; init; } = [];
 
+    /// <summary>The heads' outputs that are returned as FP64, because callers of the start version expect that.</summary>
+    public IReadOnlyList<string> DoubleOutputs { get; init; } = [];
+
     /// <summary>The new names of the tensors whose names the heads' outputs take.</summary>
     public IReadOnlyDictionary<string, string> Renamed { get; init; } =
         new Dictionary<string, string>();

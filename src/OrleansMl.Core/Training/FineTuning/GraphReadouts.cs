@@ -17,7 +17,7 @@ internal sealed class GraphReadouts(
     /// <summary>Returns a tensor as one score per class or target; null if a row has more than one dimension.</summary>
     public GraphReadout? Scores(string tensor, string output)
     {
-        var shape =
+        IReadOnlyList<long>? shape =
             Declared(tensor)
             ?? (Declared(output) is { } same && KeepsWidth(tensor, output) ? same : null);
         if (shape is null && Open(output) is [_] && FinalLayer.Find(Index, tensor) is { } layer)
@@ -80,7 +80,7 @@ internal sealed class GraphReadouts(
     private bool KeepsWidth(string tensor, string output) =>
         tensor == output || Index.UsesOf(tensor).All(use => use.Node.OpType != "Sigmoid");
 
-    private IReadOnlyList<long>? Declared(string tensor) =>
+    private List<long>? Declared(string tensor) =>
         Open(tensor) is { } shape && !shape.Contains(-1) ? shape : null;
 
     /// <summary>Returns the dimensions of one row as far as the version knows them, with −1 for the open ones.</summary>

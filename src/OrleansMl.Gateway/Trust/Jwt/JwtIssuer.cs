@@ -252,7 +252,7 @@ internal sealed partial class JwtIssuer(
         text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     // A claim by its name, or by a path through objects. The elements of a list are never split.
-    private static IEnumerable<string> Texts(
+    private static string[] Texts(
         JsonElement claims,
         string path,
         bool splitsString = false

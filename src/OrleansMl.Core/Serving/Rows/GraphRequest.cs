@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training.FineTuning;
 
-namespace OrleansMl.Core.Training.FineTuning;
+namespace OrleansMl.Core.Serving.Rows;
 
 /// <summary>Builds the request that a caller of a fine-tuned graph sends for some rows.</summary>
 public static class GraphRequest
