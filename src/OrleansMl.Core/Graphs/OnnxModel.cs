@@ -11,10 +11,10 @@ namespace OrleansMl.Core.Graphs;
 /// </summary>
 public sealed class OnnxModel
 {
-    private readonly string _path;
+    private readonly Func<Stream> _open;
 
-    private OnnxModel(ModelProto proto, string path, IEnumerable<string> literals) =>
-        (Proto, _path, Literals) = (proto, path, new HashSet<string>(literals));
+    private OnnxModel(ModelProto proto, Func<Stream> open, IEnumerable<string> literals) =>
+        (Proto, _open, Literals) = (proto, open, new HashSet<string>(literals));
 
     /// <summary>The model. Read the elements of its tensors with <see cref="ReadBytes(TensorProto)"/>.</summary>
     public ModelProto Proto { get; }
@@ -30,18 +30,19 @@ public sealed class OnnxModel
         Proto.OpsetImport.FirstOrDefault(set => set.Domain is "" or "ai.onnx")?.Version ?? 0;
 
     /// <summary>Reads a file's structure.</summary>
+    /// <param name="open">Opens the file, now and whenever a large tensor is read.</param>
     /// <exception cref="InvalidDataException">The file is malformed or too large. The message is a clause about the model.</exception>
-    public static OnnxModel Read(string path)
+    public static OnnxModel Read(Func<Stream> open)
     {
-        using var file = File.OpenRead(path);
-        return Create(OnnxStructure.Read(file), path);
+        using var file = open();
+        return Create(OnnxStructure.Read(file), open);
     }
 
     /// <summary>Wraps a model that is entirely in memory.</summary>
-    public static OnnxModel Of(ModelProto proto) => Create(proto, "");
+    public static OnnxModel Of(ModelProto proto) => Create(proto, () => Stream.Null);
 
     /// <summary>Returns a copy that shares the tensors' elements.</summary>
-    public OnnxModel Clone() => new(Proto.Clone(), _path, Literals);
+    public OnnxModel Clone() => new(Proto.Clone(), _open, Literals);
 
     /// <summary>Returns the metadata value of a key, or null.</summary>
     public string? FindMetadata(string key) =>
@@ -67,14 +68,14 @@ public sealed class OnnxModel
     /// <exception cref="InvalidDataException">The data does not match the shape.</exception>
     public void ReadBytes(TensorProto tensor, Span<byte> destination)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(destination.Length, LengthOf(tensor));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(destination.Length, LengthOf(tensor), nameof(destination));
         if (StoredData.Of(tensor) is not { } stored)
         {
             TensorProtos.InlineBytes(tensor)[..destination.Length].CopyTo(destination);
             return;
         }
 
-        using var file = File.OpenRead(_path);
+        using var file = _open();
         file.Position = stored.Offset;
         if (stored.Type is not { } original)
         {
@@ -124,7 +125,7 @@ public sealed class OnnxModel
 
     /// <summary>Returns the bytes of a numeric tensor's elements, after checking that the file has them.</summary>
     /// <exception cref="InvalidDataException">The data does not match the shape.</exception>
-    public int LengthOf(TensorProto tensor)
+    public static int LengthOf(TensorProto tensor)
     {
         var stored = StoredData.Of(tensor);
         var length = (long)tensor.Elements() * tensor.Type().Size();
@@ -151,7 +152,7 @@ public sealed class OnnxModel
         var (element, value) = (new byte[type.Size()], new float[1]);
         using Stream source = stored is null
             ? new MemoryStream(ReadBytes(tensor))
-            : File.OpenRead(_path);
+            : _open();
         return
         [
             .. positions.Select(position =>
@@ -170,14 +171,14 @@ public sealed class OnnxModel
         if (stored.Type is not null)
             return ReadBytes(tensor);
 
-        using var file = File.OpenRead(_path);
+        using var file = _open();
         var bytes = new byte[Math.Min(stored.Length, file.Length)];
         file.Position = stored.Offset;
         file.ReadExactly(bytes);
         return bytes;
     }
 
-    private static OnnxModel Create(ModelProto proto, string path)
+    private static OnnxModel Create(ModelProto proto, Func<Stream> open)
     {
         if (proto.Graph is not { } graph)
             throw new InvalidDataException("it contains no graph.");
@@ -191,7 +192,7 @@ public sealed class OnnxModel
             literals.Add(tensor.Name);
         }
         graph.Node.RemoveWhere(IsLiteral);
-        return new OnnxModel(proto, path, literals);
+        return new OnnxModel(proto, open, literals);
 
         static bool IsLiteral(NodeProto node) =>
             node is { OpType: "Constant", Output.Count: 1, Attribute: [{ T: not null }] };

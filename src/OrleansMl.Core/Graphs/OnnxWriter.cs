@@ -72,7 +72,7 @@ public static class OnnxWriter
         var header = tensor.Clone();
         header.ExternalData.Clear();
         var data = new Piece(
-            stored.Type is null ? stored.Length : model.LengthOf(tensor),
+            stored.Type is null ? stored.Length : OnnxModel.LengthOf(tensor),
             stream => stream.Write(model.ReadStored(tensor, stored))
         );
         return Piece.Join(Piece.Of(header), data.In(TensorProto.RawDataFieldNumber));

@@ -73,7 +73,7 @@ public sealed class TrainableGraph
 
     /// <summary>Reads and prepares a file, which must outlive the result.</summary>
     /// <exception cref="InvalidDataException">The file is malformed or too large. The message is a clause about the model.</exception>
-    public static TrainableGraph Read(string path) => new(OnnxModel.Read(path));
+    public static TrainableGraph Read(Func<Stream> open) => new(OnnxModel.Read(open));
 
     /// <summary>Returns why no output of the model can be trained, as a clause; null if one can.</summary>
     public string? FindObstacle()
@@ -228,7 +228,7 @@ public sealed class TrainableGraph
             if (!GraphSupport.IsSupported(type))
                 return $"its tensor '{name}' has the element type {type}, which training does not support";
             if (initializer is not null)
-                Model.LengthOf(initializer);
+                OnnxModel.LengthOf(initializer);
         }
         return null;
     }

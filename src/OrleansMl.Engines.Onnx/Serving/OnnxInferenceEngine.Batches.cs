@@ -26,7 +26,7 @@ internal sealed partial class OnnxInferenceEngine
                 name,
                 session => DynamicBatchProof.Record(session, model.Facts)
             );
-            var graph = OnnxModel.Read(model.Path);
+            var graph = OnnxModel.Read(() => File.OpenRead(model.Path));
             Write(GraphTrace.Instrument(graph), path);
             var trace = Use(path, name, session => new GraphTrace(session.Run(proof.Example, [])));
 

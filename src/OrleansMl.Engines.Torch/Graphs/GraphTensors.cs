@@ -32,7 +32,7 @@ internal static class GraphTensors
     /// <summary>Reads a model's tensor into host memory.</summary>
     public static Tensor Load(OnnxModel model, TensorProto proto)
     {
-        var length = model.LengthOf(proto);
+        var length = OnnxModel.LengthOf(proto);
         var loaded = empty([.. proto.Dims], TypeOf(proto.DataType));
         if (length > 0)
             model.ReadBytes(proto, loaded.bytes);

@@ -189,7 +189,7 @@ internal sealed class GraphModel : TrainableModel
         var initializer = source.Index.InitializerOf(weight.Name)!;
 
         // The shape is checked against the file before that much memory is allocated.
-        _ = source.Model.LengthOf(initializer);
+        _ = OnnxModel.LengthOf(initializer);
         var tensor = torch.empty([.. weight.Shape]);
         source.Model.ReadBytes(initializer, tensor.bytes);
         return tensor;

@@ -81,7 +81,7 @@ internal sealed class AnalysisContext
         {
             var loader = new GraphLoader(
                 graph,
-                TrainableGraph.Read(_job.Analysis!.OnnxPath),
+                TrainableGraph.Read(() => File.OpenRead(_job.Analysis!.OnnxPath)),
                 _budget,
                 Device
             );

@@ -71,7 +71,7 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
 
             // Parsing a large graph is CPU work: never on the pool (invariant 4).
             return _graphs[id] = await Task.Factory.StartNew(
-                () => Trainabilities.OfGraph(path, new TrainingConfigLimits()),
+                () => Trainabilities.OfGraph(() => File.OpenRead(path), new TrainingConfigLimits()),
                 cancellationToken,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default

@@ -34,7 +34,7 @@ internal static class GraphsChild
         torch.manual_seed(1);
         var idle = Environment.WorkingSet;
 
-        var graph = TrainableGraph.Read(args[1]);
+        var graph = TrainableGraph.Read(() => File.OpenRead(args[1]));
         using var parameters = new NetworkParameters([
             .. graph.Parameters.Select(parameter => Load(graph, parameter)),
         ]);

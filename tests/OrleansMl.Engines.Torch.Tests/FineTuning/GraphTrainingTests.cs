@@ -87,8 +87,8 @@ public sealed class GraphTrainingTests : IDisposable
             next.Signature!.Outputs.Select(o => o.Name)
         );
         Assert.Equal(
-            OnnxModel.Read(outcome.OnnxPath).Graph.Node.Count,
-            OnnxModel.Read(next.OnnxPath).Graph.Node.Count
+            OnnxModel.Read(() => File.OpenRead(outcome.OnnxPath)).Graph.Node.Count,
+            OnnxModel.Read(() => File.OpenRead(next.OnnxPath)).Graph.Node.Count
         );
     }
 

@@ -169,7 +169,7 @@ internal sealed class TinyGraph
     /// <summary>Returns the FP32 initializers of a file.</summary>
     public static Dictionary<string, float[]> WeightsOf(string path)
     {
-        var model = OnnxModel.Read(path);
+        var model = OnnxModel.Read(() => File.OpenRead(path));
         return model
             .Graph.Initializer.Where(tensor => tensor.Type().IsFloat())
             .ToDictionary(tensor => tensor.Name, tensor => model.ReadFloats(tensor));

@@ -47,7 +47,7 @@ public sealed class BackendNodeTests
         )
         {
             var name = Path.GetFileName(folder);
-            var model = OnnxModel.Read(Path.Combine(folder, "model.onnx"));
+            var model = OnnxModel.Read(() => File.OpenRead(Path.Combine(folder, "model.onnx")));
 
             // An expanded test repeats another with the operator's function body, which is slow on the stand-in.
             if (

@@ -14,8 +14,8 @@ internal sealed class ExportedCase : IDisposable
 
     public ExportedCase(string folder, Device device, bool mixedPrecision = false)
     {
-        Graph = TrainableGraph.Read(Path.Combine(folder, "model.onnx"));
-        Recorded = OnnxModel.Read(Path.Combine(folder, "expected.onnx"));
+        Graph = TrainableGraph.Read(() => File.OpenRead(Path.Combine(folder, "model.onnx")));
+        Recorded = OnnxModel.Read(() => File.OpenRead(Path.Combine(folder, "expected.onnx")));
         Expected = Recorded.Graph.Initializer.ToDictionary(
             proto => proto.Name,
             proto => GraphTensors.Load(Recorded, proto)

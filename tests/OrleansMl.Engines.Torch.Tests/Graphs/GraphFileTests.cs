@@ -74,7 +74,7 @@ public sealed class GraphFileTests : IDisposable
 
         // Field 6 is the model's doc_string, which the schema leaves out.
         byte[] original = [.. proto.ToByteArray(), (6 << 3) | 2, 2, .. "hi"u8];
-        var model = OnnxModel.Read(Save(original));
+        var model = OnnxModel.Read(Opener(Save(original)));
         using var written = new MemoryStream();
         model.Write(written);
 
@@ -104,7 +104,7 @@ public sealed class GraphFileTests : IDisposable
         );
         using var written = new MemoryStream();
         graph.Model.Write(written);
-        var read = OnnxModel.Read(Save(written.ToArray()));
+        var read = OnnxModel.Read(Opener(Save(written.ToArray())));
 
         Assert.True(graph.WasHalfPrecision);
         Assert.Equal((long)DataType.Float, read.Graph.Node[0].Integer("to"));
@@ -208,19 +208,21 @@ public sealed class GraphFileTests : IDisposable
             .Node("MatMul", "x w", "y");
 
     private TrainableGraph Prepare(TestGraph graph) =>
-        TrainableGraph.Read(Save(graph.Proto.ToByteArray()));
+        TrainableGraph.Read(Opener(Save(graph.Proto.ToByteArray())));
 
     private string? FindProblem(byte[] file)
     {
         try
         {
-            return TrainableGraph.Read(Save(file)).FindObstacle();
+            return TrainableGraph.Read(Opener(Save(file))).FindObstacle();
         }
         catch (InvalidDataException error)
         {
             return error.Message;
         }
     }
+
+    private static Func<Stream> Opener(string path) => () => File.OpenRead(path);
 
     private string Save(byte[] bytes)
     {

@@ -132,7 +132,7 @@ public sealed class GraphReportTests
         // Batches are sized by the activations, of which the ReLU's alone are 800 floats.
         using var model = GraphModel.Create(
             context.Graph!.Plan,
-            TrainableGraph.Read(file.OnnxPath),
+            TrainableGraph.Read(() => File.OpenRead(file.OnnxPath)),
             seed: 0,
             torch.CPU
         );

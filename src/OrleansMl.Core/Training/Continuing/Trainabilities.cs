@@ -42,12 +42,12 @@ public static class Trainabilities
     }
 
     /// <summary>Describes the graph in an ONNX file. This reads the file, but not its large tensors.</summary>
-    public static Trainability OfGraph(string path, TrainingConfigLimits limits)
+    public static Trainability OfGraph(Func<Stream> open, TrainingConfigLimits limits)
     {
         ArgumentNullException.ThrowIfNull(limits);
         try
         {
-            var graph = TrainableGraph.Read(path);
+            var graph = TrainableGraph.Read(open);
             if (graph.FindObstacle() is { } obstacle)
                 return None(obstacle);
 

@@ -22,15 +22,15 @@ public sealed record GraphStart(TrainableGraph Source, ModelSignature Signature)
     /// <exception cref="InvalidInputException">The file is malformed or too large.</exception>
     public static ModelStart Read(
         string version,
-        string path,
+        Func<Stream> open,
         ModelSignature signature,
         DatasetVersionId? dataset
     )
     {
         try
         {
-            var source = TrainableGraph.Read(path);
-            using var file = File.OpenRead(path);
+            var source = TrainableGraph.Read(open);
+            using var file = open();
             var plan = PlanFile.Find(file) is { Graph: not null } earlier
                 ? earlier
                 : new ModelPlan([], [], 0, []);
