@@ -1,3 +1,4 @@
+using OrleansMl.Core.Graphs;
 using System.Buffers;
 using System.Numerics;
 using System.Runtime.InteropServices;
@@ -45,8 +46,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             inner.TrueForAll(d => d >= 0)
                 ? inner.Aggregate(1L, (product, d) => product * d) == elements
             : column.Shape.Count == 0 ? inner.TrueForAll(d => d is -1 or 1)
-            : inner.Count == column.Shape.Count
-                && inner.Zip(column.Shape).All(d => d.First < 0 || d.First == d.Second);
+            : RowShapes.Fit(inner, elements) is not null;
         var datatype = input.Signature.Datatype;
         return isShaped
             && column.Kind switch
@@ -102,7 +102,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         var inner = input.Signature.Shape.Skip(1);
         if (inner.All(d => d >= 0))
             return inner;
-        return column.Shape.Count == 0 ? inner.Select(_ => 1L) : column.Shape.Select(d => (long)d);
+        return column.Shape.Count == 0 ? inner.Select(_ => 1L) : RowShapes.Fit([.. inner], column.Shape.Aggregate(1L, (product, d) => product * d))!;
     }
 
     private ReadOnlyMemory<byte> Cells(

@@ -59,21 +59,6 @@ internal sealed class GraphInputPlanner(
         return Reading.Failed ? null : [.. inputs.OfType<GraphInput>()];
     }
 
-    /// <summary>Returns the dimensions of one row that hold a number of values, with at most one open dimension filled in; null if there are none.</summary>
-    private static List<long>? Fit(IReadOnlyList<long> row, long values)
-    {
-        var known = row.Where(size => size > 0).Aggregate(1.0, (product, size) => product * size);
-        return row.Count(size => size < 0) switch
-        {
-            0 when known == values => [.. row],
-            1 when values % known == 0 =>
-            [
-                .. row.Select(size => size < 0 ? (long)(values / known) : size),
-            ],
-            _ => null,
-        };
-    }
-
     private static (List<long>? Shape, bool IsChannelsFirst) FitImage(
         List<long> row,
         ImageTransform image
@@ -88,7 +73,7 @@ internal sealed class GraphInputPlanner(
         if (image.Channels == 1 && Allows(first[1..]))
             return (first[1..], false);
         return (
-            row.Count == 1 ? Fit(row, (long)image.Height * image.Width * image.Channels) : null,
+            row.Count == 1 ? RowShapes.Fit(row, (long)image.Height * image.Width * image.Channels) : null,
             false
         );
 
@@ -165,7 +150,7 @@ internal sealed class GraphInputPlanner(
         var values = planned.Sum(feature => (long)feature.Width);
         var (shape, isChannelsFirst) = planned[0].Transform is ImageTransform image
             ? FitImage(row, image)
-            : (Fit(row, values), false);
+            : (RowShapes.Fit(row, values), false);
         if (shape is null)
             return Reading.Refuse<GraphInput>(
                 path,
