@@ -32,6 +32,7 @@ public sealed class TimeLimitTests
             ["--filter-class", typeof(TimeLimitTests).FullName!, "--no-ansi", "--progress", "off"]
         )
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { [HangVariable] = hang, [TimeLimit.Variable] = "3" },

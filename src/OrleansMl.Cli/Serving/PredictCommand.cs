@@ -1,4 +1,3 @@
-using OrleansMl.Core.Models.Outputs;
 using System.CommandLine;
 using System.Text;
 using System.Text.Json;
@@ -7,6 +6,7 @@ using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Models.Outputs;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -262,7 +262,10 @@ internal static class PredictCommand
         if (prediction.Label is null && prediction.Value is null)
             return null;
         var answers = prediction
-            .Outputs.Where(output => output.Value.ValueKind is not JsonValueKind.Array && !ModelOutputs.SuggestsProbabilities(output.Key))
+            .Outputs.Where(output =>
+                output.Value.ValueKind is not JsonValueKind.Array
+                && !ModelOutputs.SuggestsProbabilities(output.Key)
+            )
             .ToList();
         return answers.Count > 1
             ? string.Join(

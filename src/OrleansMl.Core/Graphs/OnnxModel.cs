@@ -68,7 +68,11 @@ public sealed class OnnxModel
     /// <exception cref="InvalidDataException">The data does not match the shape.</exception>
     public void ReadBytes(TensorProto tensor, Span<byte> destination)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(destination.Length, LengthOf(tensor), nameof(destination));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(
+            destination.Length,
+            LengthOf(tensor),
+            nameof(destination)
+        );
         if (StoredData.Of(tensor) is not { } stored)
         {
             TensorProtos.InlineBytes(tensor)[..destination.Length].CopyTo(destination);
@@ -150,9 +154,7 @@ public sealed class OnnxModel
         var stored = StoredData.Of(tensor);
         var type = stored?.Type ?? tensor.Type();
         var (element, value) = (new byte[type.Size()], new float[1]);
-        using Stream source = stored is null
-            ? new MemoryStream(ReadBytes(tensor))
-            : _open();
+        using Stream source = stored is null ? new MemoryStream(ReadBytes(tensor)) : _open();
         return
         [
             .. positions.Select(position =>

@@ -78,6 +78,7 @@ internal sealed class OnnxStructure
             (Message.Type, TypeProto.TensorTypeFieldNumber) => Message.TensorType,
             (Message.TensorType, TypeProto.Types.Tensor.ShapeFieldNumber) => Message.Shape,
 
+
             (
                 Message.Model,
                 ModelProto.OpsetImportFieldNumber

@@ -105,7 +105,8 @@ public sealed class TrainableGraph
         if (FindUnusableTensor(tensors) is { } unusable)
             return unusable;
 
-        var sizes = InputsOf(tensors).Select(input => input.Shape() is [var first, ..] ? first : -1);
+        var sizes = InputsOf(tensors)
+            .Select(input => input.Shape() is [var first, ..] ? first : -1);
         if (sizes.FirstOrDefault(size => size > 1) is > 1 and var batchSize)
             return $"its batch size is fixed at {batchSize}; export it with a dynamic batch dimension";
 

@@ -34,7 +34,12 @@ internal static class StartWeights
 
     private static ModelStart ReadGraph(StartInput start, Contracts.Models.ModelSignature signature)
     {
-        var version = GraphStart.Read(start.Version, () => File.OpenRead(start.OnnxPath), signature, start.Dataset);
+        var version = GraphStart.Read(
+            start.Version,
+            () => File.OpenRead(start.OnnxPath),
+            signature,
+            start.Dataset
+        );
         var source = version.Graph!.Source;
         Dictionary<string, IReadOnlyList<long>> shapes = [];
         return version with

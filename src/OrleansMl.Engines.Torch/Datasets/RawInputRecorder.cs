@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 

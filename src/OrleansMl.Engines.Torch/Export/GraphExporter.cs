@@ -1,7 +1,7 @@
-using OrleansMl.Core.Graphs.Ir;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 
@@ -152,7 +152,12 @@ internal static class GraphExporter
         foreach (var name in plan.Graph.DoubleOutputs)
         {
             graph.Rename(name, $"{name}/float");
-            writer.Node("Cast", [$"{name}/float"], [GraphWriter.Integer("to", (long)TensorProto.Types.DataType.Double)], name);
+            writer.Node(
+                "Cast",
+                [$"{name}/float"],
+                [GraphWriter.Integer("to", (long)TensorProto.Types.DataType.Double)],
+                name
+            );
         }
 
         var kept = graph.Output.ToDictionary(output => output.Name);

@@ -116,23 +116,30 @@ internal sealed class ModelFiles(string folder)
         Dictionary<string, TensorSignature> signature
     )
     {
-        var numbers = signature[head.Type switch
-        {
-            FeatureType.Category => PlanSignature.ProbabilitiesOutput(head),
-            FeatureType.Binary => PlanSignature.ProbabilityOutput(head),
-            _ => head.Name,
-        }];
-        var floats = numbers.Datatype == "FP64"
-            ? MemoryMarshal.AsBytes<double>(Array.ConvertAll(prediction.Values, value => value + (head.TargetOffset ?? 0))).ToArray()
-            : MemoryMarshal.AsBytes(prediction.Values.AsSpan()).ToArray();
+        var numbers = signature[
+            head.Type switch
+            {
+                FeatureType.Category => PlanSignature.ProbabilitiesOutput(head),
+                FeatureType.Binary => PlanSignature.ProbabilityOutput(head),
+                _ => head.Name,
+            }
+        ];
+        var floats =
+            numbers.Datatype == "FP64"
+                ? MemoryMarshal
+                    .AsBytes<double>(
+                        Array.ConvertAll(
+                            prediction.Values,
+                            value => value + (head.TargetOffset ?? 0)
+                        )
+                    )
+                    .ToArray()
+                : MemoryMarshal.AsBytes(prediction.Values.AsSpan()).ToArray();
         switch (head.Type)
         {
             case FeatureType.Category:
                 var rows = prediction.Classes.Length;
-                yield return Tensor(numbers,
-                    [rows, head.Classes.Count],
-                    floats
-                );
+                yield return Tensor(numbers, [rows, head.Classes.Count], floats);
                 var probabilities = prediction.Values.Chunk(head.Classes.Count).ToList();
                 if (probabilities.TrueForAll(row => IsClear(head, row)))
                     yield return Tensor(
@@ -146,10 +153,7 @@ internal sealed class ModelFiles(string folder)
                     );
                 break;
             case FeatureType.Binary:
-                yield return Tensor(numbers,
-                    [prediction.Values.Length],
-                    floats
-                );
+                yield return Tensor(numbers, [prediction.Values.Length], floats);
                 var threshold = head.Threshold?.Value ?? BinaryMetrics.DefaultThreshold;
                 if (prediction.Values.All(p => Math.Abs(p - threshold) > SmallestMargin))
                     yield return Tensor(

@@ -114,7 +114,13 @@ internal sealed partial class ReportBuilder(
         );
         if (context is { NetworkObstacle: null, Plan: null or { Graph: not null } })
             context = await ScoringCalls.OffPoolAsync(
-                () => AnalyzedGraphPlanner.Complete(context, onnx.Path, data.Mapping, data.Reader),
+                () =>
+                    AnalyzedGraphPlanner.Complete(
+                        context,
+                        () => File.OpenRead(onnx.Path),
+                        data.Mapping,
+                        data.Reader
+                    ),
                 stop
             );
 

@@ -49,7 +49,15 @@ public sealed class TrainingStarts(
         // Analyzing a large graph takes too long for a grain's scheduler.
         using var lease = await local.AcquireAsync(start.Onnx, cancellationToken);
         var planned = await DedicatedThread.RunAsync(
-            () => Plan(GraphStart.Read($"{start.Version}", () => File.OpenRead(lease.Path), signature, start.Dataset)),
+            () =>
+                Plan(
+                    GraphStart.Read(
+                        $"{start.Version}",
+                        () => File.OpenRead(lease.Path),
+                        signature,
+                        start.Dataset
+                    )
+                ),
             cancellationToken
         );
         return (start, planned);

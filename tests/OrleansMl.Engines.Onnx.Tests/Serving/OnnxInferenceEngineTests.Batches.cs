@@ -44,7 +44,11 @@ public sealed partial class OnnxInferenceEngineTests
         Assert.False(read.Measured!.RowByRow);
         Assert.Equal([0, 4], session.Run([Floats("x", [0, 2])], [])[0].Shape);
         Assert.NotNull(read.OriginalPath);
-        Assert.NotNull(new GraphIndex(OnnxModel.Read(() => File.OpenRead(read.Path)).Graph).InitializerOf("token"));
+        Assert.NotNull(
+            new GraphIndex(OnnxModel.Read(() => File.OpenRead(read.Path)).Graph).InitializerOf(
+                "token"
+            )
+        );
     }
 
     [Theory]
@@ -86,7 +90,10 @@ public sealed partial class OnnxInferenceEngineTests
 
         var output = session.Run([Floats("x", [37, 3], values)], [])[0];
 
-        Assert.Equal("16", OnnxModel.Read(() => File.OpenRead(read.Path)).FindMetadata("orleansml.rows_per_run"));
+        Assert.Equal(
+            "16",
+            OnnxModel.Read(() => File.OpenRead(read.Path)).FindMetadata("orleansml.rows_per_run")
+        );
         Assert.Equal([37, 3, 1], output.Shape);
         Assert.Equal(values, MemoryMarshal.Cast<byte, float>(output.Data.Span).ToArray());
     }

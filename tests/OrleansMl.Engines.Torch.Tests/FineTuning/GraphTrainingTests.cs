@@ -293,6 +293,32 @@ public sealed class GraphTrainingTests : IDisposable
     }
 
     [Fact]
+    public void A_networks_own_export_continues_from_the_same_predictions_when_it_is_imported()
+    {
+        const string Binary =
+            "input_features: [{ name: a, type: number }]\noutput_features: [{ name: up, type: binary }]\n";
+        var table = new MemoryDataset(100, 0, 20)
+            .Number("a", row => Math.Sin(row))
+            .Boolean("up", row => Math.Sin(row) > 0);
+        var trained = _bench.Train(
+            table,
+            $"model: m\ndataset: memory\n{Binary}combiner: {{ hidden: [4] }}\n{Fit}",
+            _observer
+        );
+
+        var again = Train(
+            Binary + From + "trainer: { max_steps: 1, optimizer: { learning_rate: 1e-9 } }",
+            Next(trained) with
+            {
+                WeightsPath = "",
+            },
+            table
+        );
+
+        Assert.Equal(Score(trained, "loss"), Score(again, "loss"), 1e-5);
+    }
+
+    [Fact]
     public void Private_training_learns_without_batch_normalization_and_rejects_it()
     {
         const string Private =

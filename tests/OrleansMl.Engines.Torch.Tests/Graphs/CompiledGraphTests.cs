@@ -294,7 +294,9 @@ public sealed class CompiledGraphTests : IDisposable
     [InlineData("cuDNN Frontend error: DEVICE_ALLOCATION_FAILED")]
     public void Errors_of_the_device_pass_unchanged(string message)
     {
+#pragma warning disable CA2201 // It stands in for the native error that TorchSharp throws.
         var error = new SEHException(message);
+#pragma warning restore CA2201
         var node = new GraphNode(new NodeProto(), "Relu", [], [], _ => throw error);
         var call = new NodeCall(node, [], new RunMode(OnnxModel.Of(new TestGraph().Proto), CPU));
 

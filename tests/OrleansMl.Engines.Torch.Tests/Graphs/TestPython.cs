@@ -30,12 +30,13 @@ internal static class TestPython
     {
         var start = new ProcessStartInfo(Interpreter, ["-B", .. arguments])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["OMP_NUM_THREADS"] = "1", ["HF_HUB_OFFLINE"] = "1" },
         };
         using var python = Process.Start(start)!;
-        var errors = python.StandardError.ReadToEndAsync();
+        var errors = python.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         var output = python.StandardOutput.ReadToEnd();
         python.WaitForExit();
         Assert.True(python.ExitCode == 0, errors.GetAwaiter().GetResult());

@@ -141,7 +141,12 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
         };
         return context.Plan is { Graph: null }
             ? context
-            : AnalyzedGraphPlanner.Complete(context, path, rows.Mapping, rows.Reader);
+            : AnalyzedGraphPlanner.Complete(
+                context,
+                () => File.OpenRead(path),
+                rows.Mapping,
+                rows.Reader
+            );
     }
 
     private ReportData Load(ModelVersionSnapshot version)

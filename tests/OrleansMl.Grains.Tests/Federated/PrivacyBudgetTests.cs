@@ -118,7 +118,7 @@ public sealed class PrivacyBudgetTests
         var offer = await world.FindRoundAsync("phones");
 
         Assert.True(world.Faults.Struck);
-        Assert.Equal(3, DeviceNumbers.Unpack(offer.Members.Span).Count());
+        Assert.Equal(3, DeviceNumbers.Unpack(offer.Members.Span).Length);
         Assert.Equal(RoundRho, await RhoAsync(world, 1));
     }
 

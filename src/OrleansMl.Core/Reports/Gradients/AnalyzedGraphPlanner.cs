@@ -26,19 +26,19 @@ internal sealed class AnalyzedGraphPlanner
 
     /// <summary>Returns a context whose rows are scored with its graph, or with the reason why that has no gradients.</summary>
     /// <param name="context">The report on an imported or fine-tuned graph.</param>
-    /// <param name="path">The version's ONNX file.</param>
+    /// <param name="open">Opens the version's ONNX file.</param>
     /// <param name="mapping">The columns that fill the inputs.</param>
     /// <param name="reader">The reader of the reported output.</param>
     public static ReportContext Complete(
         ReportContext context,
-        string path,
+        Func<Stream> open,
         DatasetInputs mapping,
         OutputReader reader
     )
     {
         try
         {
-            var graph = new AnalyzedGraphPlanner(context, TrainableGraph.Read(path)).Plan(
+            var graph = new AnalyzedGraphPlanner(context, TrainableGraph.Read(open)).Plan(
                 mapping,
                 reader
             );
@@ -188,19 +188,15 @@ internal sealed class AnalyzedGraphPlanner
     /// <summary>Returns the values whose softmax is the probabilities of the report.</summary>
     private GraphReadout LogitsOf(string output, bool areLogits)
     {
-        var logOdds = FindLogOdds(output);
-        var logits = logOdds ?? FinalLayer.LogitsOf(_source.Index, output);
+        var logits = FinalLayer.LogitsOf(_source.Index, output);
         if (!areLogits && logits == output)
             throw new InvalidDataException(
                 $"its probabilities '{output}' are not computed by a final softmax or sigmoid"
             );
 
         var isSigmoid =
-            logOdds is not null
-            || (
-                logits != output
-                && _source.Index.UsesOf(logits).Any(use => use.Node.OpType == "Sigmoid")
-            );
+            logits != output
+            && _source.Index.UsesOf(logits).Any(use => use.Node.OpType is "Sigmoid" or "Neg");
         var shape = _context.Version.Signature.Outputs.First(each => each.Name == output).Shape;
         var isSingle =
             (isSigmoid && !areLogits) || (shape.Count > 0 && shape.Skip(1).All(size => size == 1));
@@ -212,21 +208,6 @@ internal sealed class AnalyzedGraphPlanner
         {
             LogOddsSign = isSingle && _context.Classes.Count == 2 ? 1 : 0,
         };
-    }
-
-    /// <summary>Returns x if a tensor is 1 / (1 + exp(−x)), which is how exported files write a sigmoid; otherwise null.</summary>
-    private string? FindLogOdds(string tensor)
-    {
-        foreach (var operatorType in (string[])["Reciprocal", "Add", "Exp", "Neg"])
-        {
-            if (
-                _source.Index.ProducerOf(tensor) is not { Input: [var first, ..] } node
-                || node.OpType != operatorType
-            )
-                return null;
-            tensor = first;
-        }
-        return tensor;
     }
 
     /// <summary>An attack decides from the scores whether it succeeded, so they must determine the model's class.</summary>

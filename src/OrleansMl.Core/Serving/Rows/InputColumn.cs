@@ -1,4 +1,3 @@
-using OrleansMl.Core.Graphs;
 using System.Buffers;
 using System.Numerics;
 using System.Runtime.InteropServices;
@@ -6,6 +5,7 @@ using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Graphs;
 
 namespace OrleansMl.Core.Serving.Rows;
 
@@ -102,7 +102,9 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         var inner = input.Signature.Shape.Skip(1);
         if (inner.All(d => d >= 0))
             return inner;
-        return column.Shape.Count == 0 ? inner.Select(_ => 1L) : RowShapes.Fit([.. inner], column.Shape.Aggregate(1L, (product, d) => product * d))!;
+        return column.Shape.Count == 0
+            ? inner.Select(_ => 1L)
+            : RowShapes.Fit([.. inner], column.Shape.Aggregate(1L, (product, d) => product * d))!;
     }
 
     private ReadOnlyMemory<byte> Cells(

@@ -50,7 +50,10 @@ public static class PlanSignature
                                         ? null
                                         : head.Column,
                                 Tag = head.Tag?.Value,
- Datatype = plan.Graph?.DoubleOutputs.Contains(output.Name) == true ? "FP64" : output.Datatype,
+                                Datatype =
+                                    plan.Graph?.DoubleOutputs.Contains(output.Name) == true
+                                        ? "FP64"
+                                        : output.Datatype,
                             }
                         )
                 ),

@@ -65,9 +65,20 @@ public sealed record FinalLayer(
         )
             node = logarithm;
 
+        // The cluster's own exports spell out the sigmoid as 1 / (1 + exp(−x)).
+        if (
+            node?.OpType == "Reciprocal"
+            && Before(node) is { OpType: "Add" } sum
+            && Before(sum) is { OpType: "Exp" } odds
+            && Before(odds) is { OpType: "Neg" } negated
+        )
+            return negated.Input[0];
+
         return node is { OpType: "Softmax" or "LogSoftmax" or "Sigmoid", Input: [var logits] }
             ? logits
             : tensor;
+
+        NodeProto? Before(NodeProto next) => index.ProducerOf(next.Input.FirstOrDefault(""));
     }
 
     /// <summary>Returns the matrix as outputs × inputs.</summary>

@@ -59,23 +59,30 @@ internal sealed class GraphHeadPlanner(
     /// <summary>Returns the graph output that belongs to a feature: the one of its name, or else the model's main output.</summary>
     private (string Tensor, bool IsNamed) OutputOf(OutputFeatureConfig output)
     {
-        var scored = ModelOutputs.Describe(Graph.Signature)
+        var scored = ModelOutputs
+            .Describe(Graph.Signature)
             .Select(each => (each.Name, Scores: (each.Probabilities ?? each.Value).Name))
             .Where(each => Graph.Source.FloatOutputs.Contains(each.Scores))
             .ToList();
-        var named = scored.OrderBy(each => each.Name != output.Name).FirstOrDefault(each => GraphColumns.Matches(each.Name, output.Name)).Scores;
-        return (named ?? scored.FirstOrDefault().Scores ?? Graph.Source.FloatOutputs[0], named is not null);
+        var named = scored
+            .OrderBy(each => each.Name != output.Name)
+            .FirstOrDefault(each => GraphColumns.Matches(each.Name, output.Name))
+            .Scores;
+        return (
+            named ?? scored.FirstOrDefault().Scores ?? Graph.Source.FloatOutputs[0],
+            named is not null
+        );
     }
 
     private Dictionary<string, (HeadPlan Then, GraphHead Scores)> Imported(
         OutputFeatureConfig output,
-        IReadOnlyList<HeadPlan> heads, string tensor, bool isNamed)
+        IReadOnlyList<HeadPlan> heads,
+        string tensor,
+        bool isNamed
+    )
     {
         // Among several targets, only a name says which one the model was built for.
-        if (
-            From.Cut is not null
-            || (config.Outputs.Count > 1 && !isNamed)
-        )
+        if (From.Cut is not null || (config.Outputs.Count > 1 && !isNamed))
             return [];
 
         var logits =

@@ -73,7 +73,9 @@ internal sealed class GraphInputPlanner(
         if (image.Channels == 1 && Allows(first[1..]))
             return (first[1..], false);
         return (
-            row.Count == 1 ? RowShapes.Fit(row, (long)image.Height * image.Width * image.Channels) : null,
+            row.Count == 1
+                ? RowShapes.Fit(row, (long)image.Height * image.Width * image.Channels)
+                : null,
             false
         );
 
@@ -269,7 +271,11 @@ internal sealed class GraphInputPlanner(
         }
     }
 
-    private void CheckIntegers(PlannedColumn column, TensorSignature tensor, GraphInputRange range)
+    private static void CheckIntegers(
+        PlannedColumn column,
+        TensorSignature tensor,
+        GraphInputRange range
+    )
     {
         var seen = column
             .Splits.SelectMany(split =>

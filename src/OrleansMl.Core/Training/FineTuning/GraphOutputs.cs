@@ -1,5 +1,5 @@
-using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
@@ -71,7 +71,18 @@ internal static class GraphOutputs
         return graph with
         {
             Renamed = renamed,
-            DoubleOutputs = [.. PlanSignature.Of(model).Outputs.Where(output => output.Datatype == "FP32" && start.Graph.Signature.Outputs.Any(before => before.Name == output.Name && before.Datatype == "FP64")).Select(output => output.Name)],
+            DoubleOutputs =
+            [
+                .. PlanSignature
+                    .Of(model)
+                    .Outputs.Where(output =>
+                        output.Datatype == "FP32"
+                        && start.Graph.Signature.Outputs.Any(before =>
+                            before.Name == output.Name && before.Datatype == "FP64"
+                        )
+                    )
+                    .Select(output => output.Name),
+            ],
             KeptOutputs =
             [
                 .. kept.Select(output =>
@@ -92,8 +103,12 @@ internal static class GraphOutputs
     private static IEnumerable<TensorSignature> Candidates(ModelStart start)
     {
         var signature = start.Graph!.Signature;
-        var replaced = ModelOutputs.Describe(signature).Where(output => output.IsLabeled || output.Name == signature.LabelOutput).SelectMany(output => new[] { output.Value, output.Probabilities });
-        return start.Plan.Graph?.KeptOutputs ?? signature.Outputs.Except(replaced.OfType<TensorSignature>());
+        var replaced = ModelOutputs
+            .Describe(signature)
+            .Where(output => output.IsLabeled || output.Name == signature.LabelOutput)
+            .SelectMany(output => new[] { output.Value, output.Probabilities });
+        return start.Plan.Graph?.KeptOutputs
+            ?? signature.Outputs.Except(replaced.OfType<TensorSignature>());
     }
 
     // An output with parameters of its own would be stale after training. The features under a new head are too large to return with each prediction.

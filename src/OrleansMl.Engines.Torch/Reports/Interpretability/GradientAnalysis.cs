@@ -220,7 +220,7 @@ internal sealed class GradientAnalysis(
             );
 
     private (double[][] Pixels, double[][] Saliency) PixelMaps(
-        IReadOnlyList<torch.Tensor> attributions,
+        List<torch.Tensor> attributions,
         IReadOnlyList<torch.Tensor> gradients
     )
     {

@@ -221,7 +221,7 @@ internal sealed partial class JwtIssuer(
 
     // Entra replaces the groups with a link to them, or with a flag if the token must fit in a URL.
     private static bool OmitsGroups(JsonElement claims) =>
-        Texts(claims, "_claim_names.groups").Any()
+        Texts(claims, "_claim_names.groups").Length > 0
         || (
             claims.TryGetProperty("hasgroups", out var flag)
             && flag.ValueKind is JsonValueKind.True or JsonValueKind.String
@@ -252,11 +252,7 @@ internal sealed partial class JwtIssuer(
         text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     // A claim by its name, or by a path through objects. The elements of a list are never split.
-    private static string[] Texts(
-        JsonElement claims,
-        string path,
-        bool splitsString = false
-    )
+    private static string[] Texts(JsonElement claims, string path, bool splitsString = false)
     {
         var value = claims;
         if (claims.TryGetProperty(path, out var whole))
