@@ -208,7 +208,8 @@ public static class ProfileBuilder
                 points,
                 bins,
                 deviation: 0,
-                isolatesTies: true
+                // These points allow for rounding in the serving engine, so they are not the tied predictions themselves.
+                isolatesTies: false
             );
 
         List<(string, long)> counts =

@@ -118,9 +118,8 @@ public sealed class CombinationTests(CasesSilo silo)
         ["kernel × rows: new"] = "kernel model",
         ["imported × explanations"] = "watch.reference",
         ["imported × predict --file --explain"] = "watch.reference",
-        ["imported × rows: new"] = "was imported",
-        ["converted-classifier × rows: new"] = "was imported",
-        ["converted-batch-of-one × rows: new"] = "was imported",
+        ["converted-classifier × rows: new"] = "because the operator",
+        ["converted-batch-of-one × rows: new"] = "because the operator",
     };
 
     private readonly CombinationSession _session = new(silo);

@@ -54,6 +54,13 @@ internal static class TrainingConsumers
         );
 
         var version = await session.GetVersionAsync(kind.Model, $"{run.Version!.Value.Version}");
+        if (kind.IsImported)
+        {
+            Assert.Contains(version.Notes, note => note.Contains("all rows are new to it"));
+            Assert.True(EvaluationOf(version, "train").Examples > session.Tables.Appended.Count);
+            return Tested(kind, version);
+        }
+
         Assert.Equal(session.Tables.Appended.Count, EvaluationOf(version, "train").Examples);
         Assert.Contains(
             EvaluationOf(version, "test").Metrics.Keys,
