@@ -208,7 +208,7 @@ public static class ProfileBuilder
                 points,
                 bins,
                 deviation: 0,
-                // These points allow for rounding in the serving engine, so they are not the tied predictions themselves.
+                // These points lie between the distinct predictions, so each tied value already has its own bin.
                 isolatesTies: false
             );
 

@@ -170,6 +170,7 @@ internal static class AccessTable
         GET /api/v1/models/{model}/traffic/comparison
         IModelTrafficGrain.GetAsync
         IModelTrafficGrain.CompareAsync
+        IModelTrafficGrain.CompareExperimentAsync
         GET /api/v1/models/{model}/watch
         GET /api/v1/models/{model}/alerts
         IModelWatchGrain.GetAsync
