@@ -22,6 +22,9 @@ internal sealed partial class WorkPoolGrain
         nameof(WorkPhase.Running),
         nameof(WorkPhase.Registering),
     ];
+
+    // A cancelled attempt has no lease while it saves its last checkpoint. Until the time noted here, it does not count as lost.
+    private readonly Dictionary<WorkKey, DateTimeOffset> _stoppingUntil = [];
     private bool _reconciling;
     private DateTimeOffset _reconcileAt;
 
@@ -29,6 +32,9 @@ internal sealed partial class WorkPoolGrain
     private async Task ReconcileAsync()
     {
         _reconciling = true;
+        foreach (var (work, _) in _stoppingUntil.Where(w => w.Value <= time.GetUtcNow()).ToList())
+            _stoppingUntil.Remove(work);
+
         try
         {
             foreach (var (type, kind) in Kinds)
@@ -82,7 +88,7 @@ internal sealed partial class WorkPoolGrain
                 await SaveAsync();
                 RequestDispatch();
             }
-            else if (current.Phase is WorkPhase.Running)
+            else if (current.Phase is WorkPhase.Running && !_stoppingUntil.ContainsKey(work))
             {
                 LogRepaired(work, current.Phase);
                 // Fenced by the attempt number: has no effect if the task has received a new lease in the meantime.

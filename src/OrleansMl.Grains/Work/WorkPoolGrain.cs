@@ -115,6 +115,9 @@ internal sealed partial class WorkPoolGrain(
     {
         _leasing.MeterUsage(time.GetUtcNow());
         var lease = _leasing.Remove(work);
+        if (lease is not null)
+            _stoppingUntil[work] = time.GetUtcNow() + _options.LeaseExpiry;
+
         await SaveAsync();
         if (lease is not null)
             _ = StopAsync(lease);
