@@ -172,8 +172,7 @@ public sealed class RoundRulesTests
             Evaluation = new FederatedEvaluationSpec { Dataset = KnownNetwork.Dataset },
         };
 
-        world.Of<IRoundWork>(0).Prepare(new PreparationSpec { Job = RoundsWorld.Job, Spec = spec });
-        var (error, mayRetry) = await world.Script.FailedAsync(0);
+        var (error, mayRetry) = await FailToPrepareAsync(world, spec);
 
         Assert.Contains("evaluation.dataset", error);
         Assert.False(mayRetry);
@@ -281,11 +280,31 @@ public sealed class RoundRulesTests
             Privacy = new PrivacySpec { Type = PrivacyKind.Local, Epsilon = 1 },
         };
 
-        world.Of<IRoundWork>(0).Prepare(new PreparationSpec { Job = RoundsWorld.Job, Spec = spec });
-        var (error, mayRetry) = await world.Script.FailedAsync(0);
+        var (error, mayRetry) = await FailToPrepareAsync(world, spec);
 
         Assert.Contains("privacy.noise", error);
         Assert.False(mayRetry);
+    }
+
+    // A request is ignored while the world's own preparation is still ending, so it is repeated, as a job would.
+    private static async Task<(string Error, bool MayRetry)> FailToPrepareAsync(
+        RoundsWorld world,
+        FederatedSpec spec
+    )
+    {
+        var failed = world.Script.FailedAsync(0);
+        while (!failed.IsCompleted)
+        {
+            world
+                .Of<IRoundWork>(0)
+                .Prepare(new PreparationSpec { Job = RoundsWorld.Job, Spec = spec });
+            await Task.Delay(
+                TimeSpan.FromMilliseconds(20),
+                TimeProvider.System,
+                GrainCluster.Cancel
+            );
+        }
+        return await failed;
     }
 
     private static Task<UpdateAnswer> SendAsync(

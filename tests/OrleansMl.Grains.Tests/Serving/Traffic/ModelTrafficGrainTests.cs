@@ -214,11 +214,16 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
                     );
                     cluster.Faults.Disarm();
                     await cluster.DeactivateAsync(traffic);
-                    // Whoever looks next, or the timer, finishes what was written down.
-                    await traffic.ReportAsync(
-                        Report("z", 1, (await traffic.GetAsync(GrainCluster.Cancel)).Experiment),
-                        GrainCluster.Cancel
-                    );
+                    // Whoever looks next, or the timer, finishes what was written down. The model's failed activation may still reject a call.
+                    await GrainCluster.RetryAsync(async () =>
+                    {
+                        var seen = await traffic.GetAsync(GrainCluster.Cancel);
+                        await traffic.ReportAsync(
+                            Report("z", 1, seen.Experiment),
+                            GrainCluster.Cancel
+                        );
+                        return seen;
+                    });
 
                     Assert.Equal(CanaryPhase.Promoted, (await StatusAsync(traffic)).Phase);
                     var model = (await cluster.Model(_model).GetAsync(GrainCluster.Cancel))!;
