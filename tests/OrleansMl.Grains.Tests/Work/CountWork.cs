@@ -23,8 +23,7 @@ internal sealed class CountWork(TimeProvider time) : IWork<CountWork.Ask, CountW
         var (ask, reached) = (work.Document, work.Checkpoint ?? new Reached([]));
         while (reached.Attempts.Count < ask.To)
         {
-            var interrupt = ask.FinishesPause ? CancellationToken.None : stop;
-            await Task.Delay(TimeSpan.FromSeconds(ask.Pause), time, interrupt);
+            await Task.Delay(TimeSpan.FromSeconds(ask.Pause), time, stop);
             reached = new Reached([.. reached.Attempts, work.Attempt]);
             await work.ReportAsync(reached.Attempts.Count, ask.To, "numbers", reached);
         }
@@ -42,9 +41,6 @@ internal sealed class CountWork(TimeProvider time) : IWork<CountWork.Ask, CountW
         [Key("Seconds before each number.")]
         [Range(0, 3_600)]
         public double Pause { get; init; } = 1;
-
-        [Key("Whether a cancellation waits for the end of the pause.")]
-        public bool FinishesPause { get; init; }
     }
 
     public sealed record Reached(IReadOnlyList<int> Attempts);

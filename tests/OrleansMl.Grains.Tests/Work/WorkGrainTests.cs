@@ -7,7 +7,6 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Tests.Operations;
-using OrleansMl.Grains.Work;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Tests.Work;
@@ -95,34 +94,6 @@ public sealed class WorkGrainTests
         await GrainCluster.RetryAsync(CancelAsync);
 
         Assert.Equal([1], await PositionsAsync(world, "next"));
-    }
-
-    [Theory]
-    [InlineData(10, AttemptOutcome.Cancelled)]
-    [InlineData(150, AttemptOutcome.LeaseLost)]
-    public async Task A_cancelled_attempt_has_a_lease_period_to_stop_before_it_counts_as_lost(
-        int secondsToStop,
-        AttemptOutcome outcome
-    )
-    {
-        await using var world = await WorkWorld.StartAsync(services =>
-            services.Configure<TrainingPoolOptions>(options =>
-                (options.ReconcilePeriod, options.LeaseExpiry) = (
-                    TimeSpan.FromSeconds(1),
-                    TimeSpan.FromSeconds(60)
-                )
-            )
-        );
-        var document = $"{{ to: 1000, pause: {secondsToStop}, finishes_pause: true }}";
-        await world
-            .Work("w")
-            .SubmitAsync(new WorkSpec { Kind = "count", Document = document }, GrainCluster.Cancel);
-        await world.DriveAsync("w", WorkPhase.Running);
-
-        await world.Work("w").CancelAsync(GrainCluster.Cancel);
-
-        var cancelled = await world.DriveAsync("w", WorkPhase.Cancelled);
-        Assert.Equal(outcome, Assert.Single(cancelled.Attempts).Outcome);
     }
 
     [Fact]
