@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Watching.Quality;
 
@@ -11,8 +12,6 @@ namespace OrleansMl.Core.Comparing;
 /// <summary>Determines the class that precision, recall, F1, PR AUC and fairness gaps refer to, by the rule that training uses.</summary>
 public static class PositiveClasses
 {
-    private static readonly string[] Words = ["true", "yes", "y", "1", "positive"];
-
     /// <summary>Returns the positive class that was set when a version was trained or imported; null if there is none.</summary>
     public static string? FindRecorded(ModelVersionSnapshot version, string output)
     {
@@ -38,7 +37,8 @@ public static class PositiveClasses
             : 1;
 
         static bool IsPositive(string label) =>
-            label is "1.0" || Words.Contains(label, StringComparer.OrdinalIgnoreCase);
+            label is "1.0"
+            || ThresholdPlanner.PositiveWords.Contains(label, StringComparer.OrdinalIgnoreCase);
     }
 
     /// <summary>Returns the index of the positive class of two: by its name, or else the rarer one, or else the last in ordinal order.</summary>

@@ -14,8 +14,8 @@ internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifet
     /// <summary>The longest that a caller is kept: well within the time after which a call counts as lost.</summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(15);
 
-    // A silo takes up to minutes to leave: whoever were answered at once would ask again at once all the while.
-    private static readonly TimeSpan Parting = TimeSpan.FromSeconds(1);
+    // Shutdown can take minutes. If polls returned immediately, their callers would retry in a busy loop for that long.
+    private static readonly TimeSpan LongestWhileStopping = TimeSpan.FromSeconds(1);
 
     /// <summary>Whether the silo stops, so that no wait lasts long any more.</summary>
     public bool IsOver => lifetime.ApplicationStopping.IsCancellationRequested;
@@ -56,7 +56,7 @@ internal sealed class LongPoll(TimeProvider time, IHostApplicationLifetime lifet
         {
             await TimedWait.ForAsync(
                 change,
-                limit < Parting ? limit : Parting,
+                limit < LongestWhileStopping ? limit : LongestWhileStopping,
                 time,
                 cancellationToken
             );

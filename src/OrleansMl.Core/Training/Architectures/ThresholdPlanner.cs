@@ -10,7 +10,7 @@ namespace OrleansMl.Core.Training.Architectures;
 /// <summary>Resolves the positive class and the decision threshold of an output with two classes.</summary>
 internal static class ThresholdPlanner
 {
-    private static readonly string[] PositiveWords = ["true", "yes", "y", "1", "positive"];
+    internal static readonly string[] PositiveWords = ["true", "yes", "y", "1", "positive"];
 
     /// <summary>Completes a head. Returns null when errors were reported.</summary>
     /// <param name="head">The head with its classes.</param>
