@@ -72,7 +72,8 @@ public sealed class TrainingPoolGrainTests
         await TestRuns.ImportAsync(cluster);
         cluster.Supervisor().StartError = new ConflictException("the slot is still busy");
         await cluster.Run("r1").SubmitAsync(TestRuns.Spec(), GrainCluster.Cancel);
-        await cluster.DriveAsync(AttemptsAsync(cluster, 2));
+        // An attempt is announced before it is started, so only the third proves that the second failed.
+        await cluster.DriveAsync(AttemptsAsync(cluster, 3));
         cluster.Supervisor().StartError = null;
 
         var work = await cluster.DriveAsync(cluster.Supervisor().NextAsync());
