@@ -98,6 +98,8 @@ internal static class House
             ["NATS"] = ["OrleansMl.Bridges"],
             ["Microsoft.AspNetCore.Components"] = ["OrleansMl.Console"],
             ["AWSSDK"] = ["OrleansMl.Storage"],
+            ["SkiaSharp"] = ["OrleansMl.Core"],
+            ["Microsoft.ML.Tokenizers"] = ["OrleansMl.Core"],
             ["YamlDotNet"] = ["OrleansMl.Core"],
             ["Orleans.Runtime"] =
             [

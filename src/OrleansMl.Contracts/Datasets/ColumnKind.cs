@@ -31,4 +31,10 @@ public enum ColumnKind
     /// day is stored as midnight of that day.
     /// </summary>
     Date = 6,
+
+    /// <summary>
+    /// A JPEG, PNG or WebP file of any size. A dataset stores each distinct file once, and the cell holds the file's SHA-256. A request
+    /// holds the file itself.
+    /// </summary>
+    ImageFile = 7,
 }

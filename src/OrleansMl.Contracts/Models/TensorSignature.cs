@@ -109,4 +109,12 @@ public sealed record TensorSignature
     [Id(40)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Auxiliary { get; init; }
+
+    /// <summary>
+    /// Whether the server decodes or tokenizes this input before it runs the ONNX graph. Such an input is a BYTES tensor of shape [N, 1],
+    /// and <see cref="Kind"/> says whether it holds image files or texts.
+    /// </summary>
+    [Id(41)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Preprocessed { get; init; }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Reports.Rendering;
+using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Core.Browsing;
 

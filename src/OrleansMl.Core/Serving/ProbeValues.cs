@@ -1,5 +1,7 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Core.Serving;
 
@@ -43,7 +45,14 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
     {
         var elements = shape.Aggregate(1L, (product, dimension) => product * dimension);
         byte[] data;
-        if (kind == ProbeKind.Known && facts.Categories.TryGetValue(input.Name, out var categories))
+        if (input.Kind == ColumnKind.ImageFile)
+            data = TensorValues.OfBytes([
+                .. Enumerable.Range(0, checked((int)elements)).Select(_ => ImageFile()),
+            ]);
+        else if (
+            kind == ProbeKind.Known
+            && facts.Categories.TryGetValue(input.Name, out var categories)
+        )
             data = Categories(input.Datatype, checked((int)elements), categories);
         else if (input.Datatype == TensorDatatypes.Bytes)
             data = TensorValues.OfTexts(
@@ -59,6 +68,14 @@ internal sealed class ProbeValues(ModelFileMetadata facts, int seed)
             Shape = shape,
             Data = data,
         };
+    }
+
+    private byte[] ImageFile()
+    {
+        const int Side = 8;
+        var pixels = new byte[Side * Side * 3];
+        _random.NextBytes(pixels);
+        return PngEncoder.Encode(pixels, Side, Side, channels: 3);
     }
 
     private byte[] Categories(string datatype, int elements, IReadOnlyList<string> categories)

@@ -12,19 +12,37 @@ namespace OrleansMl.Core.Serving;
 public static class TensorValues
 {
     /// <summary>Texts as a tensor has them.</summary>
-    public static byte[] OfTexts(params IEnumerable<string> texts)
+    public static byte[] OfTexts(params IEnumerable<string> texts) =>
+        OfBytes([.. texts.Select(Encoding.UTF8.GetBytes)]);
+
+    /// <summary>Returns the data of a BYTES tensor with these elements.</summary>
+    public static byte[] OfBytes(IReadOnlyList<byte[]> elements)
     {
-        ArgumentNullException.ThrowIfNull(texts);
-        List<byte> data = [];
-        Span<byte> length = stackalloc byte[sizeof(uint)];
-        foreach (var text in texts)
+        ArgumentNullException.ThrowIfNull(elements);
+        var data = new byte[elements.Sum(element => sizeof(uint) + element.Length)];
+        var rest = data.AsSpan();
+        foreach (var element in elements)
         {
-            var utf8 = Encoding.UTF8.GetBytes(text);
-            BinaryPrimitives.WriteUInt32LittleEndian(length, (uint)utf8.Length);
-            data.AddRange(length);
-            data.AddRange(utf8);
+            BinaryPrimitives.WriteInt32LittleEndian(rest, element.Length);
+            element.CopyTo(rest[sizeof(uint)..]);
+            rest = rest[(sizeof(uint) + element.Length)..];
         }
-        return [.. data];
+        return data;
+    }
+
+    /// <summary>Returns the elements of a validated BYTES tensor without copying them.</summary>
+    public static IReadOnlyList<ReadOnlyMemory<byte>> Elements(InferenceTensor tensor)
+    {
+        ArgumentNullException.ThrowIfNull(tensor);
+        List<ReadOnlyMemory<byte>> elements = [];
+        var rest = tensor.Data;
+        while (!rest.IsEmpty)
+        {
+            var length = BinaryPrimitives.ReadInt32LittleEndian(rest.Span);
+            elements.Add(rest.Slice(sizeof(uint), length));
+            rest = rest[(sizeof(uint) + length)..];
+        }
+        return elements;
     }
 
     /// <summary>The first texts of a tensor.</summary>

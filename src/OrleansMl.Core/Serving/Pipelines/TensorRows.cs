@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 namespace OrleansMl.Core.Serving.Pipelines;
 
 /// <summary>Takes rows out of tensors and puts tensors' rows together. The first dimension counts the rows.</summary>
-internal static class TensorRows
+public static class TensorRows
 {
     /// <summary>Some of a tensor's rows, by their positions in it.</summary>
     public static InferenceTensor Take(InferenceTensor tensor, ReadOnlySpan<int> positions)

@@ -3,13 +3,27 @@ using System.IO.Compression;
 using System.IO.Hashing;
 using OrleansMl.Contracts.Reports;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Preprocessing;
 
-/// <summary>Encodes a report's images as PNG files with 8 bits per channel.</summary>
-internal static class PngEncoder
+/// <summary>Encodes images as PNG files with 8 bits per channel.</summary>
+public static class PngEncoder
 {
     /// <summary>PNG's color type for one to four channels.</summary>
     private static readonly byte[] ColorTypes = [0, 4, 2, 6];
+
+    /// <summary>Encodes pixels that are stored as height × width × channels.</summary>
+    public static byte[] Encode(ReadOnlyMemory<byte> pixels, int height, int width, int channels) =>
+        Encode(
+            new ReportImage
+            {
+                Caption = "",
+                Height = height,
+                Width = width,
+                Channels = channels,
+                Pixels = pixels,
+            }
+        )
+        ?? throw new ArgumentException("The pixels do not match the image's size.", nameof(pixels));
 
     /// <summary>Returns the file; null if the image's size does not match its pixels.</summary>
     public static byte[]? Encode(ReportImage image)

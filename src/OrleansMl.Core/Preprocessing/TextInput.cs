@@ -1,0 +1,36 @@
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Core.Preprocessing;
+
+/// <summary>An input that takes text. Its graph inputs are integer tensors of shape [N, tokens].</summary>
+/// <param name="Name">The input's name in requests.</param>
+/// <param name="Tokenizer">The content of a Hugging Face <c>tokenizer.json</c>.</param>
+/// <param name="MaxTokens">The length at which texts are truncated, including special tokens.</param>
+/// <param name="Ids">The graph's input for the token IDs.</param>
+/// <param name="Mask">The graph's input for the attention mask, if it has one.</param>
+/// <param name="TypeIds">The graph's input for the token types, if it has one. It is filled with zeros.</param>
+public sealed record TextInput(
+    string Name,
+    string Tokenizer,
+    int MaxTokens,
+    string Ids,
+    string? Mask = null,
+    string? TypeIds = null
+) : InputPreprocessing(Name)
+{
+    /// <summary>The upper limit of <see cref="MaxTokens"/>.</summary>
+    public const int TokenLimit = 32_768;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Tensors() =>
+        [.. new[] { Ids, Mask, TypeIds }.OfType<string>()];
+
+    /// <inheritdoc/>
+    public override void Validate()
+    {
+        if (MaxTokens is < 3 or > TokenLimit)
+            throw new InvalidInputException(
+                $"the input '{Name}' is limited to {MaxTokens:N0} tokens, expected 3 to {TokenLimit:N0}."
+            );
+    }
+}
