@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Contracts.Datasets;
@@ -95,4 +96,11 @@ public sealed record DatasetCommit
     /// <summary>Whether the rows come from an import of files. A private dataset accepts only commits that come from a file import.</summary>
     [Id(60)]
     public bool IsImport { get; init; }
+
+    /// <summary>
+    /// The image files of the entire new version, including those of the parent version. Required if the schema has an
+    /// <see cref="ColumnKind.ImageFile"/> column, and ignored otherwise.
+    /// </summary>
+    [Id(70)]
+    public IReadOnlyList<ImagePack>? ImagePacks { get; init; }
 }

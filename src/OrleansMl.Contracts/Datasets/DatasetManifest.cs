@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Contracts.Datasets;
@@ -98,4 +99,9 @@ public sealed record DatasetManifest
     /// </summary>
     [Id(61)]
     public string? UncoveredSplit { get; init; }
+
+    /// <summary>The files that the <see cref="ColumnKind.ImageFile"/> columns refer to; null if there is no such column.</summary>
+    [Id(70)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ImagePack>? ImagePacks { get; init; }
 }

@@ -5,4 +5,7 @@ public interface IArtifactLease : IDisposable
 {
     /// <summary>The file's absolute path.</summary>
     string Path { get; }
+
+    /// <summary>Opens the file as a seekable stream.</summary>
+    Stream OpenRead();
 }

@@ -38,6 +38,9 @@ internal sealed class ColumnAccumulator(
 
     public void AddMissing() => Missing++;
 
+    // Hashes are not categories, so their values are not counted.
+    public void AddImageFile() => Count++;
+
     public void AddNumber(double value)
     {
         if (Count++ == 0)

@@ -31,7 +31,7 @@ public sealed record ColumnBatch
         kind switch
         {
             ColumnKind.Number => new() { Numbers = new double[rows] },
-            ColumnKind.Text => new() { Texts = new string?[rows] },
+            ColumnKind.Text or ColumnKind.ImageFile => new() { Texts = new string?[rows] },
             ColumnKind.Boolean => new() { Booleans = new bool[rows], Missing = new bool[rows] },
             ColumnKind.Integer or ColumnKind.Date => new()
             {

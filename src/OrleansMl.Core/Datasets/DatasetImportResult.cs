@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Contracts.Datasets.PersonalData;
 
 namespace OrleansMl.Core.Datasets;
@@ -31,4 +32,7 @@ public sealed record DatasetImportResult(
 
     /// <summary>The flagged and treated columns of the whole version.</summary>
     public IReadOnlyList<PersonalColumn> PersonalData { get; init; } = [];
+
+    /// <summary>The image files of the entire version, including those of its parent; null if no column holds image files.</summary>
+    public IReadOnlyList<ImagePack>? ImagePacks { get; init; }
 }

@@ -47,6 +47,10 @@ public static class DatasetSchemas
         ];
     }
 
+    /// <summary>Returns whether any column holds image files.</summary>
+    public static bool HasImageFiles(IEnumerable<DatasetColumn> schema) =>
+        schema.Any(column => column.Kind is ColumnKind.ImageFile);
+
     /// <summary>Whether rows with decimals are appended to a column of whole numbers, which then holds numbers.</summary>
     public static bool Widens(DatasetColumn was, DatasetColumn now) =>
         was.Kind == ColumnKind.Integer && now.Kind == ColumnKind.Number;

@@ -226,6 +226,9 @@ public sealed class DatasetStatistics
                 case ColumnKind.Text when values.Texts![row] is { } text:
                     sum.AddText(text);
                     break;
+                case ColumnKind.ImageFile when values.Texts![row] is not null:
+                    sum.AddImageFile();
+                    break;
                 case ColumnKind.Image:
                     sum.AddPixels(values.Pixels.AsSpan(row * width, width));
                     break;

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Sharing;
 
@@ -18,6 +19,9 @@ public sealed record AttemptInput
 
     /// <summary>Local paths of the manifest's shards, in their order.</summary>
     public required IReadOnlyList<string> ShardPaths { get; init; }
+
+    /// <summary>Local paths of the manifest's image packs.</summary>
+    public IReadOnlyList<LocalImagePack> ImagePacks { get; init; } = [];
 
     /// <summary>An analysis of a trained model to run instead of a training; null for a training.</summary>
     public AnalysisInput? Analysis { get; init; }

@@ -34,7 +34,7 @@ internal sealed class ColumnEncoder
             case ColumnKind.Boolean:
                 var booleans = Compact(values.Booleans!, _booleans, values.Missing, rows);
                 return Write(writer, _booleans, rows, booleans, sizeof(bool));
-            case ColumnKind.Text:
+            case ColumnKind.Text or ColumnKind.ImageFile:
                 return WriteTexts((ColumnWriter<ByteArray>)writer, values.Texts!, rows);
             case ColumnKind.Image:
                 return WriteFixed(

@@ -11,7 +11,7 @@ internal static class ColumnText
 
     /// <summary>Whether a row has one value, which has a text.</summary>
     public static bool IsScalar(ColumnKind kind) =>
-        kind is not (ColumnKind.Image or ColumnKind.Vector);
+        kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
 
     /// <summary>The value in invariant form, empty when it is missing. Integers and dates are written into the buffer, of <see cref="DatasetDates.LongestText"/> characters or more.</summary>
     public static ReadOnlySpan<char> Of(

@@ -37,7 +37,7 @@ internal sealed class RowHasher(IReadOnlyList<DatasetColumn> schema)
             case ColumnKind.Boolean when !missing:
                 Take(1)[0] = values.Booleans![row] ? (byte)1 : (byte)0;
                 break;
-            case ColumnKind.Text when values.Texts![row] is { } text:
+            case ColumnKind.Text or ColumnKind.ImageFile when values.Texts![row] is { } text:
                 Encoding.UTF8.GetBytes(text, Take(Encoding.UTF8.GetByteCount(text)));
                 break;
             case ColumnKind.Image:

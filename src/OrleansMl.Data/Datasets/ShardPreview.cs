@@ -93,7 +93,9 @@ internal sealed class ShardPreview(ILocalArtifacts artifacts) : IDatasetPreview
                 DatasetDates.Format(values.Integers![row])
             ),
             ColumnKind.Boolean => JsonSerializer.SerializeToElement(values.Booleans![row]),
-            ColumnKind.Text => JsonSerializer.SerializeToElement(values.Texts![row]),
+            ColumnKind.Text or ColumnKind.ImageFile => JsonSerializer.SerializeToElement(
+                values.Texts![row]
+            ),
             ColumnKind.Image => JsonSerializer.SerializeToElement(
                 ToNested(values.Pixels.AsSpan(row * width, width), column.Shape)
             ),

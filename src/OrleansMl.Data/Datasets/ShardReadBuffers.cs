@@ -39,7 +39,7 @@ internal sealed class ShardReadBuffers(int rows)
                     Booleans = booleans,
                     Missing = column.Nullable ? noBoolean : null,
                 };
-            case ColumnKind.Text:
+            case ColumnKind.Text or ColumnKind.ImageFile:
                 return new ColumnBatch { Texts = ReadTexts((ColumnReader<ByteArray>)reader, rows) };
             case ColumnKind.Image:
                 var pixels = new byte[rows * ShardSchema.Width(column)];

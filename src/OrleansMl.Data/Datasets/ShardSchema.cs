@@ -6,7 +6,7 @@ using ParquetSharp.Schema;
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
-/// A shard's Parquet schema. Integer: INT64, Number: DOUBLE, Boolean: BOOLEAN, Text: STRING, Date: TIMESTAMP (microseconds, no time zone), all optional. Image and Vector:
+/// A shard's Parquet schema. Integer: INT64, Number: DOUBLE, Boolean: BOOLEAN, Text and ImageFile (its hash): STRING, Date: TIMESTAMP (microseconds, no time zone), all optional. Image and Vector:
 /// required FIXED_LEN_BYTE_ARRAY (pixels; little-endian 32-bit floats). Rows of text files have a required INT64 <c>__line</c> and a
 /// required STRING <c>__file</c>, which differ little from row to row. Last, required INT32 <c>__split</c>.
 /// </summary>
@@ -69,7 +69,7 @@ internal static class ShardSchema
             ColumnKind.Number => PhysicalType.Double,
             ColumnKind.Integer or ColumnKind.Date => PhysicalType.Int64,
             ColumnKind.Boolean => PhysicalType.Boolean,
-            ColumnKind.Text => PhysicalType.ByteArray,
+            ColumnKind.Text or ColumnKind.ImageFile => PhysicalType.ByteArray,
             ColumnKind.Image or ColumnKind.Vector => PhysicalType.FixedLenByteArray,
             _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Unknown column kind."),
         };
@@ -96,7 +96,7 @@ internal static class ShardSchema
             IsOptional(column.Kind) ? Repetition.Optional : Repetition.Required,
             column.Kind switch
             {
-                ColumnKind.Text => LogicalType.String(),
+                ColumnKind.Text or ColumnKind.ImageFile => LogicalType.String(),
                 ColumnKind.Date => LogicalType.Timestamp(isAdjustedToUtc: false, TimeUnit.Micros),
                 _ => LogicalType.None(),
             },

@@ -39,7 +39,10 @@ internal sealed class TableBuffer
                 Booleans = new bool[rows],
                 Missing = new bool[rows],
             },
-            ColumnKind.Text => new ColumnBatch { Texts = new string?[rows] },
+            ColumnKind.Text or ColumnKind.ImageFile => new ColumnBatch
+            {
+                Texts = new string?[rows],
+            },
             ColumnKind.Image => new ColumnBatch
             {
                 Pixels = new byte[rows * ShardSchema.Width(column)],

@@ -51,6 +51,10 @@ internal static class DatasetChecks
             throw new InvalidInputException(
                 $"dataset '{name}': the request replaces the data files (shards) of an earlier version, but does not say which version."
             );
+        if (commit.ImagePacks is null && DatasetSchemas.HasImageFiles(commit.Schema))
+            throw new InvalidInputException(
+                $"dataset '{name}': the new version has a column of image files, but lists no image packs."
+            );
         if (commit.NewShards.Count == 0)
             throw new InvalidInputException(
                 $"dataset '{name}': the new version contains no shards (data files)."

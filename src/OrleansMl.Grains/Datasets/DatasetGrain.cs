@@ -81,19 +81,17 @@ internal sealed partial class DatasetGrain(
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
+        var artifacts = manifest
+            .Shards.Select(shard => shard.Artifact)
+            .Union(
+                (manifest.ImagePacks ?? []).SelectMany(pack => new[] { pack.Content, pack.Index })
+            )
+            .ToList();
         // Blocking and unblocking rows must work even if the quota is used up.
         if (commit.Revision is null)
-            await quota.RequireSpaceForAsync(
-                Name,
-                manifest.Shards.Select(shard => shard.Artifact),
-                cancellationToken
-            );
+            await quota.RequireSpaceForAsync(Name, artifacts, cancellationToken);
 
-        await references.AddAsync(
-            $"dataset/{manifest.Id}",
-            [.. manifest.Shards.Select(shard => shard.Artifact).Distinct()],
-            cancellationToken
-        );
+        await references.AddAsync($"dataset/{manifest.Id}", artifacts, cancellationToken);
 
         var pending = new PendingCommit
         {
@@ -241,16 +239,20 @@ internal sealed partial class DatasetGrain(
             ),
         ];
 
+        var packs = Core.Datasets.DatasetSchemas.HasImageFiles(commit.Schema)
+            ? commit.ImagePacks
+            : null;
         return new DatasetManifest
         {
             Id = id,
             Parent = commit.AppendTo,
             Schema = commit.Schema,
             Shards = shards,
+            ImagePacks = packs,
             Splits = commit.Splits,
             Statistics = commit.Statistics,
             Rows = shards.Sum(shard => shard.Rows),
-            Bytes = shards.Sum(shard => shard.Bytes),
+            Bytes = shards.Sum(shard => shard.Bytes) + (packs?.Sum(pack => pack.Bytes) ?? 0),
             Source = Policy is null ? commit.Source : "",
             CreatedAt = time.GetUtcNow(),
             Lineage = commit.Lineage,

@@ -141,6 +141,7 @@ public sealed class DatasetRevisions(
             Statistics = split.Statistics,
             Source = source,
             Reading = split.Notes,
+            ImagePacks = [.. parts.SelectMany(part => part.Source.ImagePacks ?? []).Distinct()],
             Form = template.Form,
             PersonalData = template.PersonalData,
             Events = current?.Events,

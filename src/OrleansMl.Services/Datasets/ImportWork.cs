@@ -151,6 +151,8 @@ public sealed class ImportWork(
                 $"Date columns such as '{dates.Name}'",
                 stop
             );
+        if (result.ImagePacks is not null)
+            await upgrade.RequireAsync(IClusterUpgrade.Since030, "Datasets of image files", stop);
         return await CommitAsync(work, parent, result, origin, stop);
     }
 
@@ -222,6 +224,7 @@ public sealed class ImportWork(
                     {
                         Reading = there.Reading,
                         Form = there.Form,
+                        ImagePacks = there.ImagePacks,
                         PersonalData = there.PersonalData ?? [],
                     },
                     origin with
@@ -271,6 +274,7 @@ public sealed class ImportWork(
             AppendTo = parent?.Id.Version,
             Schema = result.Schema,
             NewShards = result.Shards,
+            ImagePacks = result.ImagePacks,
             ParentShards = result.ParentShards,
             Splits = result.Splits,
             Statistics = result.Statistics,

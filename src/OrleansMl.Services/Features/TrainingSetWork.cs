@@ -132,6 +132,7 @@ public sealed class TrainingSetWork(
                 ? $"{rows.Id} with features"
                 : $"{rows.Id} joined point-in-time on '{document.Time}'",
             Reading = notes,
+            ImagePacks = rows.ImagePacks,
             Form = rows.Form,
             Origin = new DatasetOrigin
             {

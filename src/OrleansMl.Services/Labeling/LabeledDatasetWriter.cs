@@ -51,6 +51,7 @@ public sealed class LabeledDatasetWriter(ILocalArtifacts artifacts, IDatasetShar
                 ),
             ],
             NewShards = [.. written.OfType<DatasetShard>()],
+            ImagePacks = source.ImagePacks,
             Form = source.Form,
             Splits = source.Splits with
             {

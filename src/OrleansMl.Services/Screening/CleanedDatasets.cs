@@ -60,6 +60,7 @@ public sealed class CleanedDatasets(
             CommandId = commandId,
             Schema = source.Schema,
             NewShards = kept,
+            ImagePacks = source.ImagePacks,
             Splits = source.Splits,
             Statistics = statistics.ToStatistics(),
             Source = $"{source.Id} without {removed.Count:N0} flagged rows",

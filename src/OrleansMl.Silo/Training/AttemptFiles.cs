@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
 
@@ -17,6 +18,15 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
     {
         _leases.Add(await acquire(artifact));
         return _leases[^1].Path;
+    }
+
+    /// <summary>Fetches the image files of a dataset version.</summary>
+    public async Task<IReadOnlyList<LocalImagePack>> FetchImagesAsync(DatasetManifest dataset)
+    {
+        List<LocalImagePack> packs = [];
+        foreach (var pack in dataset.ImagePacks ?? [])
+            packs.Add(new(await FetchAsync(pack.Content), await FetchAsync(pack.Index)));
+        return packs;
     }
 
     /// <summary>A run's job, its dataset and start fetched.</summary>
@@ -42,6 +52,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                 : JoinedRows.AsSource(dataset, spec.Data?.Source),
             PrivateRows = spec.DatasetPolicy is null ? null : dataset,
             ShardPaths = paths,
+            ImagePacks = await FetchImagesAsync(dataset),
             Start = spec.Start is { } start
                 ? new StartInput
                 {

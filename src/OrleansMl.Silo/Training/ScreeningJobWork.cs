@@ -47,6 +47,7 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
                 Config = "",
                 Dataset = dataset,
                 ShardPaths = paths,
+                ImagePacks = await files.FetchImagesAsync(dataset),
                 ScratchDirectory = scratch,
                 Device = "cpu:0",
                 Threads = services.Options.Threads,

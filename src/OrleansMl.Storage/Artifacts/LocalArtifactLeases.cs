@@ -125,6 +125,8 @@ internal sealed class LocalArtifactLeases
     private sealed class Lease(LocalArtifactLeases leases, ArtifactId id, string path)
         : IArtifactLease
     {
+        public Stream OpenRead() => File.OpenRead(Path);
+
         private int _released;
 
         public string Path => path;

@@ -71,6 +71,8 @@ internal sealed class FakeEngine : IInferenceEngine, ILocalArtifacts
 
     private sealed record Lease(string Path) : IArtifactLease
     {
+        public Stream OpenRead() => File.OpenRead(Path);
+
         public void Dispose() { }
     }
 

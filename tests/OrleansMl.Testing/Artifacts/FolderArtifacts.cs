@@ -177,6 +177,8 @@ public sealed class FolderArtifacts(TimeProvider? time = null)
 
     private sealed class Lease(FolderArtifacts owner, string path) : IArtifactLease
     {
+        public Stream OpenRead() => File.OpenRead(Path);
+
         private int _ended;
 
         public string Path => path;

@@ -51,6 +51,8 @@ internal sealed class ScratchImporter(ILocalArtifacts stored, IOptions<DataOptio
 
     private sealed record Lease(string Path) : IArtifactLease
     {
+        public Stream OpenRead() => File.OpenRead(Path);
+
         // The file lives as long as the folder.
         public void Dispose() { }
     }
