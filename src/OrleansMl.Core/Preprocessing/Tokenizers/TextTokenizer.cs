@@ -1,0 +1,178 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Core.Preprocessing.Tokenizers;
+
+/// <summary>Converts text to the token IDs that Hugging Face's <c>tokenizers</c> produces from the same <c>tokenizer.json</c>. Thread-safe.</summary>
+public sealed class TextTokenizer
+{
+    /// <summary>The number of characters within which a text must either end or reach its token limit.</summary>
+    public const int MaxCharacters = 1 << 18;
+
+    // Words this close to the end of a prefix may be tokenized differently than in the complete text.
+    private const int Margin = 1024;
+
+    private readonly Func<CodePoint[], CodePoint[]> _normalize;
+    private readonly PreTokenizers.Splitter _split;
+    private readonly AddedTokens _rawTokens;
+    private readonly AddedTokens _normalizedTokens;
+    private readonly SubwordModel _model;
+    private readonly TokenTemplate _template;
+    private readonly Dictionary<string, int> _added = new(StringComparer.Ordinal);
+
+    private TextTokenizer(JsonElement file)
+    {
+        if (
+            file.Optional("truncation")?.Optional("direction")?.GetString()
+            is not (null or "Right")
+                and var direction
+        )
+        {
+            throw TokenizerJson.Unsupported("truncation direction", direction, "Right");
+        }
+
+        _normalize = Normalizers.Parse(file.Optional("normalizer"));
+        _split = PreTokenizers.Parse(file.Optional("pre_tokenizer"));
+        _template = new TokenTemplate(file.Optional("post_processor"));
+        _model = SubwordModel.Parse(file.Required("model"));
+        var added = file.Optional("added_tokens")?.EnumerateArray().ToList() ?? [];
+        _rawTokens = new AddedTokens(added.Where(token => !token.Flag("normalized")), text => text);
+        _normalizedTokens = new AddedTokens(
+            added.Where(token => token.Flag("normalized")),
+            _normalize
+        );
+        added.ForEach(token => _added[token.Text("content")] = token.Required("id").GetInt32());
+        PadId =
+            file.Optional("padding")?.Optional("pad_id")?.GetInt32()
+            ?? IdOf("<pad>")
+            ?? IdOf("[PAD]")
+            ?? 0;
+    }
+
+    /// <summary>The ID that pads shorter texts in a batch; 0 if the tokenizer has no padding token.</summary>
+    public int PadId { get; }
+
+    /// <summary><c>WordPiece</c>, <c>BPE</c> or <c>Unigram</c>.</summary>
+    public string Algorithm => _model.Algorithm;
+
+    /// <summary>The highest token ID plus one.</summary>
+    public int VocabularySize =>
+        _model.Vocabulary.Values.Concat(_added.Values).Append(-1).Max() + 1;
+
+    /// <summary>The number of special tokens that are added to every text.</summary>
+    public int SpecialTokenCount => _template.Prefix.Count + _template.Suffix.Count;
+
+    /// <summary>Reads the content of a <c>tokenizer.json</c> file. This is slow for large vocabularies, so keep the result.</summary>
+    /// <exception cref="InvalidInputException">The file is malformed or has an unsupported component, which the message names.</exception>
+    public static TextTokenizer Parse(string tokenizerJson)
+    {
+        try
+        {
+            using var file = JsonDocument.Parse(tokenizerJson);
+            return new TextTokenizer(file.RootElement);
+        }
+        catch (Exception error)
+            when (error
+                    is JsonException
+                        or FormatException
+                        or InvalidOperationException
+                        or ArgumentException
+                        or IndexOutOfRangeException
+                        or RegexMatchTimeoutException
+            )
+        {
+            throw new InvalidInputException(
+                $"tokenizer.json cannot be read: {error.Message}",
+                error
+            );
+        }
+    }
+
+    /// <summary>Returns the ID of a token such as <c>[MASK]</c>, or null if the vocabulary lacks it.</summary>
+    public int? IdOf(string token) =>
+        _added.TryGetValue(token, out var id) || _model.Vocabulary.TryGetValue(token, out id)
+            ? id
+            : null;
+
+    /// <summary>Returns the IDs of the tokens that <see cref="Tokenize"/> returns.</summary>
+    public int[] Encode(string text, int maxTokens) =>
+        Array.ConvertAll(Tokenize(text, maxTokens), token => token.Id);
+
+    /// <summary>Returns at most <paramref name="maxTokens"/> tokens, including the special ones. The end of a longer text is dropped.</summary>
+    /// <exception cref="InvalidInputException">The text exceeds <see cref="MaxCharacters"/> before it reaches the token limit.</exception>
+    public TextToken[] Tokenize(string text, int maxTokens)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(maxTokens, SpecialTokenCount);
+        var limit = maxTokens - SpecialTokenCount;
+        try
+        {
+            return
+            [
+                .. _template.Prefix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
+                .. TokenizePrefix(text, limit).Take(limit),
+                .. _template.Suffix.Select(id => new TextToken(id, 0, 0, IsSpecial: true)),
+            ];
+        }
+        catch (RegexMatchTimeoutException error)
+        {
+            throw new InvalidInputException(
+                $"The tokenizer's pattern '{error.Pattern}' timed out on a text of {text.Length:N0} characters.",
+                error
+            );
+        }
+    }
+
+    /// <summary>Tokenizes growing prefixes, so that the cost of an overlong text depends on the limit instead of its length.</summary>
+    private List<TextToken> TokenizePrefix(string text, int limit)
+    {
+        for (var length = 4 * Margin; ; length *= 4)
+        {
+            var tokens = TokenizeWords(
+                CodePoint.Decode(text.AsSpan(0, Math.Min(length, text.Length))),
+                limit
+            );
+            var isLast = length >= MaxCharacters;
+            if (
+                length >= text.Length
+                || limit == 0
+                || (tokens.Count >= limit && (isLast || tokens[^1].End <= length - Margin))
+            )
+            {
+                return tokens;
+            }
+
+            if (isLast)
+            {
+                throw new InvalidInputException(
+                    $"A text of {text.Length:N0} characters has only {tokens.Count} tokens in its first {MaxCharacters:N0}, which is as far as the tokenizer reads. Shorten it."
+                );
+            }
+        }
+    }
+
+    private List<TextToken> TokenizeWords(CodePoint[] text, int limit)
+    {
+        var tokens = new List<TextToken>();
+        var segments = _rawTokens
+            .Split(text)
+            .SelectMany(segment =>
+                segment.Id is null ? _normalizedTokens.Split(_normalize(segment.Text)) : [segment]
+            );
+        foreach (var (segment, added) in segments.TakeWhile(_ => tokens.Count < limit))
+        {
+            if (added is { } id)
+            {
+                tokens.Add(new TextToken(id, segment[0].Start, segment[^1].End));
+                continue;
+            }
+
+            foreach (var word in _split(segment).TakeWhile(_ => tokens.Count < limit))
+            {
+                _model.Append(word, tokens);
+            }
+        }
+
+        return tokens;
+    }
+}
