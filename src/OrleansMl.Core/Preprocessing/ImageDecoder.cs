@@ -47,7 +47,7 @@ public static class ImageDecoder
         var reduction = ChooseReduction(header, height, width);
         using var pixels = ReadPixels(codec, name, header, reduction);
 
-        var origin = codec.EncodedOrigin;
+        var origin = OriginOf(codec, file);
         var flipsY =
             origin
             is SKEncodedOrigin.BottomRight
@@ -81,7 +81,7 @@ public static class ImageDecoder
             Stride = resize.Channels,
         };
 
-        var (rows, columns) = IsTransposed(codec) ? (x, y) : (y, x);
+        var (rows, columns) = IsTransposed(origin) ? (x, y) : (y, x);
         ImageResampler.Resample(
             pixels.GetPixelSpan(),
             pixels.RowBytes,
@@ -122,11 +122,16 @@ public static class ImageDecoder
     private static SKCodec Open(ReadOnlySpan<byte> file, string name, out ImageHeader header)
     {
         var format = ImageFormats.Detect(file) ?? throw Unsupported(file, name);
+        if (format == "jpeg" && ImageContainers.IsTruncatedProgressiveJpeg(file))
+            throw Damaged(name, format);
+
         using var data = SKData.CreateCopy(file);
         var codec = SKCodec.Create(data) ?? throw Damaged(name, format);
 
         var (height, width) = (codec.Info.Height, codec.Info.Width);
-        header = IsTransposed(codec) ? new(format, width, height) : new(format, height, width);
+        header = IsTransposed(OriginOf(codec, file))
+            ? new(format, width, height)
+            : new(format, height, width);
         var limit = format == "jpeg" ? MaxJpegPixels : MaxPixels;
         var problem =
             (long)height * width > limit
@@ -141,8 +146,12 @@ public static class ImageDecoder
         throw new InvalidInputException($"{name} {problem}.");
     }
 
-    private static bool IsTransposed(SKCodec codec) =>
-        codec.EncodedOrigin >= SKEncodedOrigin.LeftTop;
+    private static SKEncodedOrigin OriginOf(SKCodec codec, ReadOnlySpan<byte> file) =>
+        codec.EncodedFormat == SKEncodedImageFormat.Png
+            ? (SKEncodedOrigin)ImageContainers.ReadPngOrientation(file)
+            : codec.EncodedOrigin;
+
+    private static bool IsTransposed(SKEncodedOrigin origin) => origin >= SKEncodedOrigin.LeftTop;
 
     // With at least twice the needed resolution left, the result is nearly that of a full decode.
     private static int ChooseReduction(ImageHeader header, long height, long width)

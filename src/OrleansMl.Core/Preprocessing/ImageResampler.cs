@@ -1,7 +1,7 @@
 using System.Numerics;
-using System.Numerics.Tensors;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace OrleansMl.Core.Preprocessing;
 
@@ -25,21 +25,13 @@ internal static class ImageResampler
         Span<byte> destination
     )
     {
-        Span<float> line = new float[rowBytes];
-        Span<float> widened = new float[rowBytes];
-        var pixels = MemoryMarshal.Cast<float, Vector4>(line);
+        Span<Vector4> pixels = new Vector4[rowBytes / sizeof(uint)];
         for (var row = 0; row < rows.Taps.Length; row++)
         {
             var (top, rowWeights) = rows.Taps[row];
-            line.Clear();
+            pixels.Clear();
             for (var k = 0; k < rowWeights.Length; k++)
-            {
-                TensorPrimitives.ConvertTruncating(
-                    source.Slice((top + k) * rowBytes, rowBytes),
-                    widened
-                );
-                TensorPrimitives.MultiplyAdd(widened, rowWeights[k], line, line);
-            }
+                Accumulate(source.Slice((top + k) * rowBytes, rowBytes), rowWeights[k], pixels);
 
             for (var column = 0; column < columns.Taps.Length; column++)
             {
@@ -52,6 +44,18 @@ internal static class ImageResampler
                     destination.Slice((row * rows.Stride) + (column * columns.Stride), channels)
                 );
             }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void Accumulate(ReadOnlySpan<byte> row, float weight, Span<Vector4> sums)
+    {
+        var pixels = MemoryMarshal.Cast<byte, uint>(row);
+        for (var i = 0; i < pixels.Length; i++)
+        {
+            var bytes = Vector128.CreateScalarUnsafe(pixels[i]).AsByte();
+            var integers = Vector128.WidenLower(Vector128.WidenLower(bytes)).AsInt32();
+            sums[i] += Vector128.ConvertToSingle(integers).AsVector4() * weight;
         }
     }
 

@@ -9,9 +9,6 @@ namespace OrleansMl.Core.Preprocessing;
 [JsonDerivedType(typeof(TextInput), "text")]
 public abstract record InputPreprocessing(string Name)
 {
-    /// <summary>The graph's tensor of shape [N, D] that holds this input's encoder output, if there is one.</summary>
-    public string? Embedding { get; init; }
-
     /// <summary>Returns the names of the graph inputs that this input fills.</summary>
     public abstract IReadOnlyList<string> Tensors();
 

@@ -1,16 +1,16 @@
 using System.Collections.Frozen;
 using System.Runtime.InteropServices;
 using System.Text;
-using OrleansMl.Contracts.Models;
+using Microsoft.ML.OnnxRuntime;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
 /// <summary>The names of a model's inputs and outputs as null-terminated UTF-8, encoded once.</summary>
-internal sealed class NativeNames(ModelSignature signature)
+internal sealed class NativeNames(InferenceSession session)
 {
-    private readonly FrozenDictionary<string, byte[]> _names = signature
-        .Inputs.Concat(signature.Outputs)
-        .Select(tensor => tensor.Name)
+    private readonly FrozenDictionary<string, byte[]> _names = session
+        .InputNames.Concat(session.OverridableInitializerMetadata.Keys)
+        .Concat(session.OutputNames)
         .Distinct(StringComparer.Ordinal)
         .ToFrozenDictionary(name => name, Encode, StringComparer.Ordinal);
 

@@ -82,8 +82,11 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
         {
             var call = WarmUp(loaded, outline.Facts);
             // Batches cost less a row than a single one does, so what this allows is on the safe side.
+            // The cost of a photo or a long text cannot be told from the number of rows.
             loaded.InlineVolume =
-                _options.InlineThreshold == TimeSpan.Zero || call is null
+                _options.InlineThreshold == TimeSpan.Zero
+                || call is null
+                || signature.Inputs.Any(input => input.Preprocessed)
                     ? null
                     : (long)(_options.InlineThreshold / call.Value);
             if (call is { } measured)

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Batches;
+using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
@@ -21,7 +22,11 @@ internal sealed class OnnxInferenceSession(
         LogSeverityLevel = OrtLoggingLevel.ORT_LOGGING_LEVEL_FATAL,
     };
     private readonly string[] _outputs = [.. signature.Outputs.Select(o => o.Name)];
-    private readonly NativeNames _names = new(signature);
+    private readonly NativeNames _names = new(session);
+    private readonly Preprocessor? _preprocessor = PreprocessedSignature.Read(session)
+        is { } preprocessing
+        ? new(preprocessing, session, maxOutputBytes)
+        : null;
     private readonly int _required = signature.Inputs.Count(input => !input.Optional);
 
     /// <summary>The most rows of one run, for a graph that was imported with a fixed batch size; otherwise 0.</summary>
@@ -86,7 +91,7 @@ internal sealed class OnnxInferenceSession(
         CheckNames(inputs, outputs);
         return RowByRowRun.Run(
             inputs,
-            [.. outputs.Select(name => signature.Outputs.First(output => output.Name == name))],
+            Describe(outputs),
             slice => RunInside(slice, outputs, memory: null),
             _rowsPerRun,
             maxOutputBytes,
@@ -101,6 +106,24 @@ internal sealed class OnnxInferenceSession(
     )
     {
         CheckNames(inputs, outputs);
+        return _preprocessor is null
+            ? RunGraph(inputs, outputs, memory)
+            : _preprocessor.Run(
+                inputs,
+                Describe(outputs),
+                (tensors, names) => RunGraph(tensors, names, memory: null)
+            );
+    }
+
+    private TensorSignature[] Describe(IReadOnlyList<string> outputs) =>
+        [.. outputs.Select(name => signature.Outputs.First(output => output.Name == name))];
+
+    private InferenceTensor[] RunGraph(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<string> outputs,
+        TensorMemory? memory
+    )
+    {
         var names = new nint[inputs.Count + outputs.Count];
         using var call = new OnnxCall(inputs.Count, outputs.Count);
         try

@@ -3,16 +3,17 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Engines.Onnx.Models;
+using OrleansMl.Engines.Onnx.Serving.Preprocessing;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 
 /// <summary>What a loaded session takes and gives.</summary>
 internal static class OnnxSignature
 {
-    /// <summary>The graph's own signature, in the graph's order; inputs that have a default come last.</summary>
+    /// <summary>The signature that callers see, in the graph's order; inputs that have a default come last.</summary>
     public static ModelSignature Of(InferenceSession session, GraphOutline outline)
     {
-        return new ModelSignature
+        var graph = new ModelSignature
         {
             Inputs =
             [
@@ -30,6 +31,9 @@ internal static class OnnxSignature
                 ),
             ],
         };
+        return PreprocessedSignature.Read(session) is { } preprocessing
+            ? PreprocessedSignature.Apply(graph, preprocessing)
+            : graph;
     }
 
     /// <summary>A signature whose outputs allow what a run gave, where the file declares something else: the engine only warns of that.</summary>

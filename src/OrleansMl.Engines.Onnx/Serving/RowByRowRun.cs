@@ -60,7 +60,8 @@ internal static class RowByRowRun
         return TensorBatches.Gather(results, rows, memory ?? new TensorMemory());
     }
 
-    private static InferenceTensor Empty(TensorSignature output) =>
+    /// <summary>Returns an output without rows.</summary>
+    public static InferenceTensor Empty(TensorSignature output) =>
         new()
         {
             Name = output.Name,

@@ -1,0 +1,176 @@
+using System.Runtime.InteropServices;
+using Microsoft.ML.OnnxRuntime;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Pipelines;
+
+namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
+
+/// <summary>Runs a graph on image files and texts, a bounded number of rows at a time.</summary>
+internal sealed class Preprocessor
+{
+    private const int MaxPixelValues = 4 * 224 * 224 * 3;
+
+    private readonly ImageFeed[] _images;
+    private readonly TextFeed[] _texts;
+    private readonly HashSet<string> _preprocessed;
+    private readonly IReadOnlyList<string> _graphOutputs;
+    private readonly int _maxRows;
+    private readonly long _maxOutputBytes;
+
+    public Preprocessor(
+        ModelPreprocessing preprocessing,
+        InferenceSession session,
+        long maxOutputBytes
+    )
+    {
+        var graph = session.InputMetadata;
+        _images =
+        [
+            .. preprocessing
+                .Inputs.OfType<ImageInput>()
+                .Select(input => new ImageFeed(input, graph)),
+        ];
+        _texts =
+        [
+            .. preprocessing.Inputs.OfType<TextInput>().Select(input => new TextFeed(input, graph)),
+        ];
+        _preprocessed = [.. preprocessing.Inputs.Select(input => input.Name)];
+        _graphOutputs = session.OutputNames;
+        _maxOutputBytes = maxOutputBytes;
+
+        var isRowByRow =
+            graph.Values.Any(input => input.Dimensions is [1, ..])
+            || _texts.Any(text => !text.AllowsPadding);
+        _maxRows = isRowByRow
+            ? 1
+            : Math.Max(1, MaxPixelValues / Math.Max(1, _images.Sum(image => image.Length)));
+    }
+
+    /// <summary>Returns the outputs in the request's row order.</summary>
+    /// <param name="inputs">The request's inputs.</param>
+    /// <param name="outputs">The requested outputs.</param>
+    /// <param name="run">Runs the graph on its own inputs, and returns the named outputs.</param>
+    public InferenceTensor[] Run(
+        IReadOnlyList<InferenceTensor> inputs,
+        IReadOnlyList<TensorSignature> outputs,
+        Func<InferenceTensor[], string[], InferenceTensor[]> run
+    )
+    {
+        var rows = CountRows(inputs);
+        if (rows == 0)
+            return [.. outputs.Select(RowByRowRun.Empty)];
+
+        var given = inputs.ToDictionary(input => input.Name, StringComparer.Ordinal);
+        var tokens = Array.ConvertAll(_texts, text => text.Encode(given[text.Name]));
+        var files = Array.ConvertAll(_images, image => TensorValues.Elements(given[image.Name]));
+        int[] lengths =
+        [
+            .. Enumerable
+                .Range(0, rows)
+                .Select(row =>
+                    _texts.Index().Sum(text => text.Item.LengthOf(tokens[text.Index][row]))
+                ),
+        ];
+
+        // Outputs with one value per token need the same padding in every row.
+        var isPerToken =
+            _texts.Length > 0 && outputs.Any(output => output.Shape is [_, < 0, _, ..]);
+        var buckets = isPerToken
+            ? Enumerable.Range(0, rows).Chunk(_maxRows)
+            : LengthBuckets.Of(lengths, _maxRows);
+        string[] computed =
+        [
+            .. outputs
+                .Select(output => output.Name)
+                .Intersect(_graphOutputs, StringComparer.Ordinal),
+        ];
+        var results = computed.Length == 0 ? [] : RunBuckets(buckets, rows, RunBucket);
+        return
+        [
+            .. outputs.Select(output =>
+                Array.Find(results, result => result.Name == output.Name) ?? CountTokens(tokens[0])
+            ),
+        ];
+
+        InferenceTensor[] RunBucket(int[] bucket)
+        {
+            var memory = new TensorMemory();
+            var result = run(
+                [
+                    .. _images.Select((image, i) => image.Decode(files[i], bucket, memory)),
+                    .. _texts.SelectMany(
+                        (text, i) => text.Pad(Array.ConvertAll(bucket, row => tokens[i][row]))
+                    ),
+                    .. inputs
+                        .Where(input => !_preprocessed.Contains(input.Name))
+                        .Select(input => TensorRows.Take(input, bucket)),
+                ],
+                computed
+            );
+            memory.Release();
+            return result;
+        }
+    }
+
+    private InferenceTensor[] RunBuckets(
+        IEnumerable<int[]> buckets,
+        int rows,
+        Func<int[], InferenceTensor[]> run
+    )
+    {
+        List<InferenceTensor[]> results = [];
+        var (source, position) = (new int[rows], new int[rows]);
+        var bytes = 0L;
+        foreach (var bucket in buckets)
+        {
+            foreach (var (i, row) in bucket.Index())
+                (source[row], position[row]) = (results.Count, i);
+            results.Add(run(bucket));
+
+            foreach (var output in results[^1])
+            {
+                if (output.Shape is not [var returned, ..] || returned != bucket.Length)
+                    throw new InvalidInputException(
+                        $"the output '{output.Name}' has the shape [{string.Join(", ", output.Shape)}] for {bucket.Length} row(s), expected one result per row."
+                    );
+                bytes += output.Data.Length;
+            }
+            if (bytes > _maxOutputBytes)
+                throw new InvalidInputException(
+                    $"the outputs exceed the limit of {_maxOutputBytes:N0} bytes; send fewer rows."
+                );
+        }
+        return
+        [
+            .. results[0]
+                .Select(
+                    (_, i) =>
+                        TensorRows.Merge(results.ConvertAll(result => result[i]), source, position)
+                ),
+        ];
+    }
+
+    private static int CountRows(IReadOnlyList<InferenceTensor> inputs)
+    {
+        if (inputs.Any(input => input.Shape.Count == 0 || input.Shape[0] != inputs[0].Shape[0]))
+            throw new InvalidInputException(
+                $"all inputs must have the same number of rows, but their shapes are {string.Join(", ", inputs.Select(input => $"'{input.Name}' [{string.Join(", ", input.Shape)}]"))}."
+            );
+        return (int)inputs[0].Shape[0];
+    }
+
+    private static InferenceTensor CountTokens(int[][] texts) =>
+        new()
+        {
+            Name = Encoders.TokenCount,
+            Datatype = "INT64",
+            Shape = [texts.Length, 1],
+            Data = MemoryMarshal
+                .AsBytes(Array.ConvertAll(texts, text => text.LongLength).AsSpan())
+                .ToArray(),
+        };
+}

@@ -1,0 +1,100 @@
+using System.Numerics.Tensors;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Unicode;
+using Microsoft.ML.OnnxRuntime;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Preprocessing.Tokenizers;
+using OrleansMl.Core.Serving;
+
+namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
+
+/// <summary>Fills a graph's token inputs from texts.</summary>
+internal sealed class TextFeed(TextInput input, IReadOnlyDictionary<string, NodeMetadata> graph)
+{
+    private readonly TextTokenizer _tokenizer = TextTokenizer.Parse(input.Tokenizer);
+
+    /// <summary>The sequence length that the graph requires; negative if it accepts any length.</summary>
+    private readonly int _fixedLength = graph[input.Ids].Dimensions[1];
+
+    public string Name => input.Name;
+
+    /// <summary>Whether a text's result stays the same when it is padded to the length of another text.</summary>
+    public bool AllowsPadding => input.Mask is not null || _fixedLength > 0;
+
+    /// <summary>Returns the number of positions that a text occupies on its own.</summary>
+    public int LengthOf(int[] ids) => Math.Max(Math.Max(1, _fixedLength), ids.Length);
+
+    public int[][] Encode(InferenceTensor texts)
+    {
+        var maxTokens =
+            _fixedLength > 0 ? Math.Min(_fixedLength, input.MaxTokens) : input.MaxTokens;
+        return
+        [
+            .. TensorValues
+                .Elements(texts)
+                .Select(
+                    (text, row) =>
+                        Utf8.IsValid(text.Span)
+                            ? _tokenizer.Encode(Encoding.UTF8.GetString(text.Span), maxTokens)
+                            : throw new InvalidInputException(
+                                $"row {row + 1} of the input '{Name}' is not UTF-8 text."
+                            )
+                ),
+        ];
+    }
+
+    public IEnumerable<InferenceTensor> Pad(int[][] texts)
+    {
+        var length = texts.Max(LengthOf);
+        var (ids, mask) = (new int[texts.Length * length], new int[texts.Length * length]);
+        Array.Fill(ids, _tokenizer.PadId);
+        foreach (var (row, text) in texts.Index())
+        {
+            text.CopyTo(ids, row * length);
+            Array.Fill(mask, 1, row * length, text.Length);
+        }
+
+        yield return ToTensor(input.Ids, ids, length);
+        if (input.Mask is not null)
+            yield return ToTensor(input.Mask, mask, length);
+        if (input.TypeIds is not null)
+            yield return ToTensor(input.TypeIds, new int[ids.Length], length);
+    }
+
+    private InferenceTensor ToTensor(string name, ReadOnlySpan<int> values, int length)
+    {
+        var datatype = OnnxDatatypes.NameOf(graph[name].ElementDataType)!;
+        var data = new byte[values.Length * TensorDatatypes.SizeOf(datatype)!.Value];
+        switch (datatype)
+        {
+            case "INT64":
+                TensorPrimitives.ConvertTruncating(
+                    values,
+                    MemoryMarshal.Cast<byte, long>(data.AsSpan())
+                );
+                break;
+            case "FP32":
+                TensorPrimitives.ConvertTruncating(
+                    values,
+                    MemoryMarshal.Cast<byte, float>(data.AsSpan())
+                );
+                break;
+            case "BOOL":
+                TensorPrimitives.ConvertTruncating(values, data.AsSpan());
+                break;
+            default:
+                MemoryMarshal.AsBytes(values).CopyTo(data);
+                break;
+        }
+        return new InferenceTensor
+        {
+            Name = name,
+            Datatype = datatype,
+            Shape = [values.Length / length, length],
+            Data = data,
+        };
+    }
+}
