@@ -10,6 +10,7 @@ using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Debugging;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
@@ -148,6 +149,13 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             dataDecides: job.DataDecides,
             start: StartWeights.Read(job.Start)
         );
+        plan = DocumentFrequencies.Fit(
+            plan,
+            _reader,
+            job,
+            new WorkerPulse(BudgetOf(job), observer)
+        );
+
         // The configuration counts the steps of all slots.
         if (job.Part.Of is > 1 and var slots)
             plan = plan with

@@ -131,6 +131,8 @@ public sealed record ScreeningPlan(
         if (input.Transform is TextTransform)
             feature["preprocessing"] = new
             {
+                // The score thresholds were calibrated with this weighting.
+                weighting = "binary",
                 hash_buckets = BitOperations.RoundUpToPowerOf2(
                     (uint)Math.Clamp(Math.Min(TextValues / rows, rows), 256, 2_048)
                 ),

@@ -28,7 +28,12 @@ internal static class MatrixOperators
             );
 
     /// <summary>Returns N × width floats: 1 at each position that a row lists, and 0 elsewhere.</summary>
-    public static string MultiHot(this GraphWriter graph, string positions, long width)
+    public static string MultiHot(
+        this GraphWriter graph,
+        string positions,
+        long width,
+        bool countsRepeats = false
+    )
     {
         var shape = graph.Node("Shape", [positions]);
         var rows = graph.Node(
@@ -42,7 +47,7 @@ internal static class MatrixOperators
         return graph.Node(
             "ScatterElements",
             [zeros, positions, graph.Node("Expand", [graph.Floats([], 1), shape])],
-            [Integer("axis", 1)]
+            countsRepeats ? [Integer("axis", 1), Text("reduction", "add")] : [Integer("axis", 1)]
         );
     }
 }

@@ -69,7 +69,17 @@ internal static class OnnxExporter
         };
         model.OpsetImport.Add(new OperatorSetIdProto { Domain = "", Version = Opset });
         var hasTrees = models.Any(trained => trained.Trees.Count > 0);
-        if (hasTrees || plan.Inputs.Any(i => i.Transform is CategoryTransform or TagsTransform))
+        if (
+            hasTrees
+            || models
+                .SelectMany(trained => trained.Plan.Inputs)
+                .Any(i =>
+                    i.Transform
+                        is CategoryTransform
+                            or TagsTransform
+                            or TextTransform { HasCharacterNgrams: true }
+                )
+        )
             model.OpsetImport.Add(
                 new OperatorSetIdProto
                 {

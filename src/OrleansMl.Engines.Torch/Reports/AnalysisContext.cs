@@ -8,6 +8,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Datasets.Text;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
 using OrleansMl.Engines.Torch.Models;
@@ -40,7 +41,10 @@ internal sealed class AnalysisContext
         torch.set_num_threads(job.Threads);
         Batcher = new MicroBatcher(openDevice(job.Device));
         _training = new(() =>
-            TrainingPlanner.Plan(job.ParseConfig(), job.Dataset, dataDecides: job.DataDecides)
+            DocumentFrequencies.Copy(
+                TrainingPlanner.Plan(job.ParseConfig(), job.Dataset, dataDecides: job.DataDecides),
+                job.Analysis!.OnnxPath
+            )
         );
     }
 

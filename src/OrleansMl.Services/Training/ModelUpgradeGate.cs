@@ -1,12 +1,13 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Training;
 
-/// <summary>Keeps training runs and search trials from using model settings that silos of release 0.2.0 cannot read.</summary>
+/// <summary>Keeps training runs and search trials from using model settings that silos of an earlier release cannot read.</summary>
 internal static class ModelUpgradeGate
 {
     /// <summary>Checks a configuration against the releases that may still run in the cluster.</summary>
@@ -30,6 +31,19 @@ internal static class ModelUpgradeGate
 
         if (setting is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since020, setting, cancellationToken);
+
+        if (
+            config.Inputs.Any(input =>
+                input.Preprocessing
+                    is TextPreprocessing
+                        and not { Weighting: null, CharacterNgrams: null }
+            )
+        )
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since030,
+                "Configurations with 'weighting' or 'character_ngrams'",
+                cancellationToken
+            );
     }
 
     private static bool UsesQuantileMetric(TrainingConfig config)

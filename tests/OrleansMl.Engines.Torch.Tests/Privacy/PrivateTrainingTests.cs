@@ -145,6 +145,11 @@ public sealed class PrivateTrainingTests : IDisposable
     )]
     [InlineData("label, type: category", "label, type: category, threshold: f1", "cannot be tuned")]
     [InlineData("note, type: text", "note, type: category", "Declare them under privacy.columns")]
+    [InlineData(
+        "note, type: text",
+        "note, type: text, preprocessing: { weighting: tfidf }",
+        "term frequencies of the private rows"
+    )]
     [InlineData("epsilon: 4", "epsilon: 4, columns: { z: { min: 0, max: 1 } }", "no column 'z'")]
     public void A_setting_that_would_reveal_rows_is_rejected(
         string old,

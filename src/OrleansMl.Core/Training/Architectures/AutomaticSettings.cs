@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Architectures.SmallTables;
+using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
@@ -379,7 +380,7 @@ internal static class AutomaticSettings
             input.Type is FeatureType.Image or FeatureType.Vector
             && columns.TryGetValue(input.Column, out var column)
                 ? column.Shape.Aggregate(1L, (product, side) => product * side)
-            : input.Preprocessing is TextPreprocessing words ? words.Places
+            : input.Preprocessing is TextPreprocessing words ? TextDefaults.SolvedWidth(words)
             : input.Preprocessing is TagPreprocessing tags ? tags.MaxValues
             : 1
         );

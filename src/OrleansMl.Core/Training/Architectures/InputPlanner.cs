@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
 
@@ -176,7 +177,7 @@ internal static class InputPlanner
     }
 
     private static TextTransform Text(TextPreprocessing words, PlannedColumn column) =>
-        new(words.Places, AllowsMissing: column.MayLack) { Ngrams = words.Ngrams };
+        TextDefaults.TransformOf(words, column.MayLack);
 
     private static TagsTransform? Tags(InputFeatureConfig input, PlannedColumn column)
     {

@@ -1,62 +1,160 @@
+using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>
-/// BYTES N×1 → N×Width: 1 where one of a text's words, or some in a row, fall into a place by their hash, else 0. Words are runs of letters and digits, ASCII's
-/// capitals as small letters; anything beyond ASCII belongs to them. A missing text has none.
+/// BYTES N×1 → N×Width: hashes a text's terms into buckets. Words are runs of letters, digits and non-ASCII characters, with ASCII
+/// letters in lower case. A missing text has no terms.
 /// </summary>
-/// <param name="Width">Places.</param>
-/// <param name="AllowsMissing">Whether who predicts may leave the text out: the dataset has rows without it.</param>
+/// <param name="Width">The number of buckets.</param>
+/// <param name="AllowsMissing">Whether callers may omit the text, because the dataset has rows without it.</param>
 public sealed record TextTransform(int Width, bool AllowsMissing = false) : InputTransform
 {
-    /// <summary>What a word is, as RE2 has it.</summary>
+    /// <summary>The pattern of a word, in RE2 syntax.</summary>
     public const string Word = @"[0-9a-z\x{80}-\x{10FFFF}]+";
 
-    /// <summary>What the hash of some words in a row is multiplied by before the next one's is added.</summary>
+    /// <summary>The hash of an n-gram is multiplied by this before the hash of its next word or character is added.</summary>
     public const long Factor = 31;
 
-    /// <summary>Up to how many words in a row have a place together.</summary>
+    /// <summary>Character n-grams come from this many leading characters. Those of a long text would fill every bucket.</summary>
+    public const int MaxCharacters = 256;
+
+    /// <summary>
+    /// The Euclidean length of a TF-IDF vector: that of a binary bag of 16 words. The default penalties and learning rates are meant
+    /// for standardized columns, and underfit vectors of length 1.
+    /// </summary>
+    public const double Norm = 4;
+
+    /// <summary>The lengths of character n-grams. The start and the end of a word each count as a character.</summary>
+    public static ReadOnlySpan<int> CharacterNgramLengths => [3, 4];
+
+    /// <summary>The most words per n-gram.</summary>
     public int Ngrams { get; init; } = 1;
 
-    /// <summary>Writes the places of a text's words.</summary>
+    /// <summary>Whether the character n-grams within words are terms too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasCharacterNgrams { get; init; }
+
+    /// <summary>Whether a bucket with terms holds (1 + ln count) × IDF, scaled to <see cref="Norm"/>. Otherwise it holds 1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTfIdf { get; init; }
+
+    /// <summary>The inverse document frequency of each bucket, at least 1. Null, which counts as all 1, until the worker has read the training rows.</summary>
+    public IReadOnlyList<float>? Idf { get; init; }
+
+    /// <summary>Returns whether a character, or a byte of UTF-8, belongs to a word of a lower-case text.</summary>
+    public static bool IsWordCharacter(int code) =>
+        code is >= '0' and <= '9' or >= 'a' and <= 'z' or >= 0x80;
+
+    /// <summary>Returns whether another transform has the same terms, buckets and kind of weighting.</summary>
+    public bool HasSameFeatures(TextTransform other) =>
+        this with { AllowsMissing = other.AllowsMissing, Idf = other.Idf } == other;
+
+    /// <summary>Writes a text's <see cref="Width"/> features.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Write(string? text, Span<float> destination)
     {
-        destination.Clear();
-        List<long> hashes = [];
-        var bytes = Encoding.UTF8.GetBytes(text ?? "");
-        var start = 0;
-        for (var i = 0; i <= bytes.Length; i++)
+        var buckets = Count(text, destination);
+        if (!IsTfIdf)
         {
-            if (i < bytes.Length)
-            {
-                bytes[i] = (byte)(
-                    bytes[i] is >= (byte)'A' and <= (byte)'Z' ? bytes[i] + 32 : bytes[i]
-                );
-                if (
-                    bytes[i]
-                    is >= (byte)'0'
-                        and <= (byte)'9'
-                        or >= (byte)'a'
-                        and <= (byte)'z'
-                        or >= 0x80
-                )
-                    continue;
-            }
+            foreach (var bucket in buckets)
+                destination[bucket] = 1;
+            return;
+        }
+
+        var squares = 0.0;
+        foreach (var bucket in buckets)
+        {
+            var weight = Weigh(bucket, destination[bucket]);
+            squares += weight * weight;
+        }
+
+        var scale = Norm / Math.Sqrt(squares);
+        foreach (var bucket in buckets)
+            destination[bucket] = (float)(Weigh(bucket, destination[bucket]) * scale);
+    }
+
+    /// <summary>Writes the number of a text's terms in each bucket, and returns the buckets that have any.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public ReadOnlySpan<int> Count(string? text, Span<float> counts)
+    {
+        var bytes = Encoding.UTF8.GetBytes(text ?? "");
+        foreach (ref var code in bytes.AsSpan())
+        {
+            if (char.IsAsciiLetterUpper((char)code))
+                code += 'a' - 'A';
+        }
+
+        List<long> terms = [];
+        AddWordNgrams(bytes, terms);
+        if (HasCharacterNgrams)
+            AddCharacterNgrams(bytes, terms);
+
+        counts.Clear();
+        var (buckets, filled) = (new int[Math.Min(terms.Count, Width)], 0);
+        foreach (var term in terms)
+        {
+            var bucket = (int)(term % Width);
+            if (counts[bucket]++ == 0)
+                buckets[filled++] = bucket;
+        }
+        return buckets.AsSpan(0, filled);
+    }
+
+    private double Weigh(int bucket, float count) => (1 + Math.Log(count)) * (Idf?[bucket] ?? 1);
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void AddWordNgrams(ReadOnlySpan<byte> text, List<long> terms)
+    {
+        List<long> words = [];
+        for (int start = 0, i = 0; i <= text.Length; i++)
+        {
+            if (i < text.Length && IsWordCharacter(text[i]))
+                continue;
             if (i > start)
-                hashes.Add(Murmur3.Hash(bytes.AsSpan(start, i - start)));
+                words.Add(Murmur3.Hash(text[start..i]));
             start = i + 1;
         }
-        for (var first = 0; first < hashes.Count; first++)
+
+        for (var first = 0; first < words.Count; first++)
         {
+            // The graph takes a hash of 0 for the end of the text.
             var hash = 0L;
-            for (var i = first; i < Math.Min(first + Ngrams, hashes.Count); i++)
+            for (var i = first; i < Math.Min(first + Ngrams, words.Count) && words[i] != 0; i++)
             {
-                // The graph takes a hash of 0 for the end of the text.
-                if (hashes[i] == 0)
-                    break;
-                hash = (hash * Factor) + hashes[i];
-                destination[(int)(hash % Width)] = 1;
+                hash = (hash * Factor) + words[i];
+                terms.Add(hash);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddCharacterNgrams(ReadOnlySpan<byte> text, List<long> terms)
+    {
+        // The hash 0 marks a word boundary, which may only be the first or last element of an n-gram.
+        Span<long> characters = stackalloc long[MaxCharacters + 2];
+        var count = 0;
+        while (count < MaxCharacters && !text.IsEmpty)
+        {
+            Rune.DecodeFromUtf8(text, out _, out var size);
+            characters[++count] = IsWordCharacter(text[0]) ? Murmur3.Hash(text[..size]) : 0;
+            text = text[size..];
+        }
+
+        foreach (var length in CharacterNgramLengths)
+        {
+            for (var first = 0; first + length <= count + 2; first++)
+            {
+                var ngram = characters.Slice(first, length);
+                if (ngram[1..^1].Contains(0))
+                    continue;
+
+                long hash = length;
+                foreach (var character in ngram)
+                    hash = (hash * Factor) + character;
+                terms.Add(hash);
             }
         }
     }

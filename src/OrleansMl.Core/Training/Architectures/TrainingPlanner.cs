@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Adversarial;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Regression;
+using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
@@ -85,6 +86,7 @@ public static class TrainingPlanner
         DeclaredStatistics.RequireDeclared(listed, dataset, reading);
         PrivacyPlanner.RequireNoTuning(listed, dataset, reading);
         (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
+        (listed, var texts) = TextDefaults.Decide(listed, dataset.Rows, start, reading);
         var (completed, chosen) =
             start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
             : dataDecides ? AutomaticSettings.Decide(listed, dataset, start)
@@ -114,7 +116,7 @@ public static class TrainingPlanner
             plan = plan! with
             {
                 CrossValidation = folds,
-                Chosen = [.. inputs, .. inherited, .. chosen, .. plan!.Chosen],
+                Chosen = [.. inputs, .. inherited, .. texts, .. chosen, .. plan!.Chosen],
                 Notes =
                 [
                     .. config.Privacy is null ? [] : plan.Notes,

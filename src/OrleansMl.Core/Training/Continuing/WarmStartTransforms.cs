@@ -48,11 +48,10 @@ internal static class WarmStartTransforms
                 Values = [.. b.Values, .. a.Values.Except(b.Values)],
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,
             },
-            (TextTransform a, TextTransform b) when (a.Width, a.Ngrams) == (b.Width, b.Ngrams) =>
-                a with
-                {
-                    AllowsMissing = a.AllowsMissing || b.AllowsMissing,
-                },
+            (TextTransform a, TextTransform b) when a.HasSameFeatures(b) => b with
+            {
+                AllowsMissing = a.AllowsMissing || b.AllowsMissing,
+            },
             (ImageTransform a, ImageTransform b)
                 when (a.Height, a.Width, a.Channels) == (b.Height, b.Width, b.Channels) => a with
             {

@@ -2,22 +2,41 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How a text's words become numbers.</summary>
+/// <summary>How a text is vectorized without a pretrained encoder. The planner decides the keys that are null.</summary>
 public sealed record TextPreprocessing : PreprocessingConfig
 {
-    /// <summary>Numbers of a text.</summary>
+    /// <summary>The default number of buckets with binary weighting.</summary>
+    public const int BinaryBuckets = 256;
+
+    /// <summary>The value of each bucket.</summary>
     [Key(
-        "Number of buckets that words are hashed into. A larger number reduces hash collisions but uses more memory per row.",
+        "How terms are weighted. 'tfidf' gives rare terms more weight, and normalizes for the length of the text. 'binary' only records whether a term occurs.",
+        Unset = "binary for trees, kernel models, and online or private training; otherwise tfidf"
+    )]
+    public TextWeighting? Weighting { get; init; }
+
+    /// <summary>The number of features.</summary>
+    [Key(
+        "Number of buckets that terms are hashed into. A larger number reduces hash collisions but uses more memory per row.",
         Name = "hash_buckets",
-        Alias = "places"
+        Alias = "places",
+        Unset = "256 with binary weighting; with tfidf 4,096, or fewer for more than 32,768 texts"
     )]
     [Range(8, 16_384)]
-    public int Places { get; init; } = 256;
+    public int? Places { get; init; }
 
-    /// <summary>Words in a row that count as one, too.</summary>
+    /// <summary>The most words per n-gram.</summary>
     [Key(
-        "Maximum number of words per n-gram. N-grams are hashed in addition to single words. For example, a value of 2 lets the model distinguish 'not good' from 'good'."
+        "Maximum number of words per n-gram. N-grams are hashed in addition to single words. For example, a value of 2 lets the model distinguish 'not good' from 'good'.",
+        Unset = "2 with tfidf and at least 4,096 buckets; otherwise 1"
     )]
     [Range(1, 3)]
-    public int Ngrams { get; init; } = 1;
+    public int? Ngrams { get; init; }
+
+    /// <summary>Whether parts of words are terms too.</summary>
+    [Key(
+        "Whether to add the 3- and 4-character parts of the words in the first 256 characters. They let the model recognize inflected and misspelled words.",
+        Unset = "true with tfidf and at least 1,024 buckets; otherwise false"
+    )]
+    public bool? CharacterNgrams { get; init; }
 }
