@@ -193,12 +193,14 @@ internal sealed partial class ErrorMiddleware(
         response.ContentType = "application/json; charset=utf-8";
         response.Headers.XContentTypeOptions = "nosniff";
         var error = Shorten(answer.Body);
-        var body = MlflowDialect.IsCall(context)
-            ? JsonSerializer.SerializeToUtf8Bytes(
-                MlflowDialect.BodyOf(context.Request, answer.Status, error),
-                Readable
-            )
-            : JsonSerializer.SerializeToUtf8Bytes(error, Readable);
+        var body = JsonSerializer.SerializeToUtf8Bytes(
+            MlflowDialect.IsCall(context)
+                    ? MlflowDialect.BodyOf(context.Request, answer.Status, error)
+                : OpenAiDialect.IsCall(context.Request.Path)
+                    ? OpenAiDialect.BodyOf(answer.Status, error)
+                : error,
+            Readable
+        );
         response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(context.Request.Method))
             await response.Body.WriteAsync(body, context.RequestAborted);

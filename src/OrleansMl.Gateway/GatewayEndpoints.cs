@@ -22,6 +22,7 @@ using OrleansMl.Gateway.Reports;
 using OrleansMl.Gateway.Scoring;
 using OrleansMl.Gateway.Scoring.Schedules;
 using OrleansMl.Gateway.Serving;
+using OrleansMl.Gateway.Serving.Embeddings;
 using OrleansMl.Gateway.Serving.Grpc;
 using OrleansMl.Gateway.Serving.Invocations;
 using OrleansMl.Gateway.Serving.Pipelines;
@@ -72,6 +73,7 @@ public static class GatewayEndpoints
         PredictEndpoints.Map(app);
         ShapEndpoints.Map(app);
         InvocationEndpoints.Map(app);
+        EmbeddingEndpoints.Map(app);
         TopicEndpoints.Map(app);
         GroupEndpoints.Map(app);
         InferenceEndpoints.Map(app);

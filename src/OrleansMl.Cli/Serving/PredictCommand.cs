@@ -22,7 +22,7 @@ internal static class PredictCommand
         );
         var row = command.Option<string[]>(
             "--row FEATURE=VALUE",
-            "One example's features, for example --row age=41 city=Oslo."
+            "One example's features, for example --row age=41 city=Oslo. For an image input, @PATH sends a file."
         );
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
@@ -65,6 +65,7 @@ internal static class PredictCommand
         var table = TableFlags.AddTo(command);
         command.Examples(
             "oml predict churn --row age=41 city=Oslo",
+            "oml predict flowers --row image=@photo.jpg",
             "oml predict churn --file customers.csv --output scored.csv",
             "oml predict churn@champion --file customers.json --json",
             "oml predict churn --row age=41 city=Oslo --explain shapley-sampling",
@@ -113,7 +114,10 @@ internal static class PredictCommand
             IReadOnlyList<IReadOnlyDictionary<string, object?>> instances;
             if (session.Get(file) is not { } source)
             {
-                instances = [Instances.Row(session.Get(row))];
+                instances =
+                [
+                    await RowFiles.AttachAsync(session, client, Instances.Row(session.Get(row))),
+                ];
             }
             else
             {

@@ -161,7 +161,7 @@ public sealed class ModelClient : IModelClient
 
     /// <summary>
     /// Requests predictions for examples, each given as a dictionary from feature name to value. Each of the model's features needs one
-    /// value: a number, string, boolean or array of numbers.
+    /// value: a number, string, boolean or array of numbers. Pass an image file as a byte array.
     /// </summary>
     /// <exception cref="OrleansMlException">
     /// A feature is missing, unknown or of the wrong type (<c>invalid_input</c>). The exception is also thrown if the model does not exist,

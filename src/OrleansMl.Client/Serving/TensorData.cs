@@ -70,6 +70,16 @@ public static class TensorData
         return Make(name, "BYTES", data.WrittenMemory, shape);
     }
 
+    /// <summary>Creates a BYTES tensor of shape [N, 1] from the contents of N files, for a model that takes JPEG, PNG or WebP images.</summary>
+    public static InferenceTensor Files(string name, params IReadOnlyList<byte[]> files)
+    {
+        ArgumentNullException.ThrowIfNull(files);
+        var data = new ArrayBufferWriter<byte>();
+        foreach (var file in files)
+            FileValue.Instance.Write(file, data);
+        return Make(name, "BYTES", data.WrittenMemory, [files.Count, 1]);
+    }
+
     /// <summary>Returns the elements of an FP32 tensor.</summary>
     /// <exception cref="InvalidOperationException">The tensor has a different type.</exception>
     public static float[] AsFloat32(this InferenceTensor tensor) => As<float>(tensor, "FP32");

@@ -56,12 +56,7 @@ internal static class ModelPages
             .MapPost(
                 TryRoute,
                 async (string model, int version, HttpContext context) =>
-                    await WriteTryAsync(
-                        model,
-                        version,
-                        await ConsoleForm.ReadAsync(context, MaxTryBytes),
-                        context
-                    )
+                    await WriteTryAsync(model, version, await ReadTryFormAsync(context), context)
             )
             .Needs(Permission.Predict, ModelScope.Route);
         pages
@@ -79,6 +74,21 @@ internal static class ModelPages
             .MapPost("/models/{model}/review", DecideAsync)
             .Needs(Permission.Operate, ModelScope.Route)
             .Audited("model.review.decide", "model", "model");
+    }
+
+    private static Task<IFormCollection> ReadTryFormAsync(HttpContext context)
+    {
+        if (
+            context.Request.ContentType?.StartsWith(
+                "multipart/",
+                StringComparison.OrdinalIgnoreCase
+            ) != true
+        )
+            return ConsoleForm.ReadAsync(context, MaxTryBytes);
+
+        // Uploaded photos have the same limit as in the API.
+        RequestBodies.LiftServerLimit(context);
+        return ConsoleForm.ReadAsync(context, context.Options.MaxInferenceBytes);
     }
 
     private static Task WriteTryAsync(

@@ -6,4 +6,7 @@ public interface IImageFiles
     /// <summary>Returns a file as it was imported.</summary>
     /// <param name="hash">The cell's value: the file's SHA-256 in lower-case hexadecimal.</param>
     byte[] Read(string hash);
+
+    /// <summary>Returns a file's size in bytes.</summary>
+    int LengthOf(string hash) => Read(hash).Length;
 }

@@ -64,7 +64,7 @@ public static class TensorValidation
         return isWhole ? ordered : [.. ordered.Where(tensor => tensor is not null)];
     }
 
-    private static void CheckTensor(
+    internal static void CheckTensor(
         ModelVersionId model,
         TensorSignature expected,
         InferenceTensor tensor

@@ -62,6 +62,7 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
             && (
                 request.Path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase)
                 || request.Path.StartsWithSegments("/v2", StringComparison.OrdinalIgnoreCase)
+                || OpenAiDialect.IsCall(request.Path)
                 || request.Path.StartsWithSegments(
                     "/get-online-features",
                     StringComparison.OrdinalIgnoreCase

@@ -113,6 +113,8 @@ internal static class InferenceEndpoints
                 .Needs(Permission.Predict, ModelScope.Route)
                 .TakesBody(typeof(InferBody))
                 .TakesBody(typeof(Stream), InferenceResponder.OctetStream)
+                .TakesBody(typeof(Stream), MediaBody.ImageType)
+                .TakesBody(typeof(string), MediaBody.TextType)
                 .TakesHeader(
                     InferenceResponder.HeaderLength,
                     "Length in bytes of the JSON that precedes the binary tensors in the body. Use 0 if the body has no JSON and holds just the raw bytes of a single input.",
@@ -177,7 +179,11 @@ internal static class InferenceEndpoints
     )
     {
         var head = JsonLength(context.Request);
-        if (head is null && !IsOctetStream(context.Request.ContentType))
+        if (
+            head is null
+            && !IsOctetStream(context.Request.ContentType)
+            && !MediaBody.IsAnnounced(context.Request.ContentType)
+        )
             RequestBodies.RequireJson(context.Request);
         return service.InferAsync(model, version, head, options.Value.MaxInferenceBytes, context);
     }

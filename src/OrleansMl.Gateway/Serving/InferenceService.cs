@@ -78,13 +78,24 @@ internal sealed class InferenceService(
                 throw new InvalidInputException(
                     $"The header {InferenceResponder.HeaderLength} specifies {head} bytes of JSON, but the whole body has only {body.Length} bytes."
                 );
+            var isMedia = head is null && MediaBody.Matches(context.Request.ContentType, body.Span);
+            if (isMedia)
+                head = 0;
+
             var json = body[..(head ?? body.Length)];
             if (head != 0)
                 parsed = InferenceRequestReader.Read(json.Span, body[json.Length..], memory);
             var route = await RouteAsync(model, reference, context);
             var version = route.Version;
             var signature = await signatures.GetAsync(version, aborted);
-            parsed ??= RawInferenceRequest.Make(body, signature, memory);
+            parsed ??= isMedia
+                ? new(
+                    new() { Inputs = MediaBody.Read(context.Request.ContentType, body, signature) },
+                    [],
+                    [],
+                    IsOutputBinary: false
+                )
+                : RawInferenceRequest.Make(body, signature, memory);
             if (head != 0 && NumberTypes.Differ(parsed.Request.Inputs, signature))
                 parsed = InferenceRequestReader.Read(
                     json.Span,
@@ -193,7 +204,13 @@ internal sealed class InferenceService(
                 await LeaveSocketThread();
 
             var instances = format?.ToInstances(body.Span, given) ?? body;
-            parsed = InstanceReader.Read(instances.Span, given, maxInstances, memory);
+            parsed = MediaBody.Matches(context.Request.ContentType, body.Span)
+                ? new ParsedInstances(
+                    MediaBody.Read(context.Request.ContentType, body, given),
+                    ExplainParameter.OfQuery(QueryReading.Text(context.Request, "explain")),
+                    Unseen: []
+                )
+                : InstanceReader.Read(instances.Span, given, maxInstances, memory);
             var request = new InferenceRequest
             {
                 Inputs = parsed.Inputs,
@@ -241,6 +258,20 @@ internal sealed class InferenceService(
         context.Response.ContentType = Json;
         context.Response.ContentLength = json.Written.Length;
         await context.Response.BodyWriter.WriteAsync(json.Written, context.RequestAborted);
+    }
+
+    /// <summary>Charges and runs a routed request, and sets the response's headers. The caller releases the response.</summary>
+    public async ValueTask<InferenceResponse> RunAsync(
+        InferenceRoute route,
+        InferenceRequest request,
+        long bodyBytes,
+        HttpContext context
+    )
+    {
+        await limits.ChargeAsync(context, route, request, bodyBytes);
+        var response = await PredictAsync(route, request, context, context.RequestAborted);
+        Name(route, request, response, context);
+        return response;
     }
 
     public async Task<(ModelVersionId Id, ModelSignature Signature)> DescribeAsync(

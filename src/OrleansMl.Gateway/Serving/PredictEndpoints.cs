@@ -25,6 +25,8 @@ internal static class PredictEndpoints
     private const string ExplainHelp =
         "Also returns how much each input contributed to the prediction. Pass the name of a method: occlusion, shapley or shapley-sampling. For more options, pass a JSON object in the same format as 'parameters.explain' in a request body.";
 
+    private const string MediaExplainHelp = $"Only for an image or text body. {ExplainHelp}";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var models = routes
@@ -50,6 +52,9 @@ internal static class PredictEndpoints
                 "Get predictions for examples from the champion version, or from the latest version if there is no champion"
             )
             .TakesBody(typeof(PredictBody))
+            .TakesBody(typeof(Stream), MediaBody.ImageType)
+            .TakesBody(typeof(string), MediaBody.TextType)
+            .TakesQuery("explain", MediaExplainHelp)
             .Produces<PredictionResponse>();
         models
             .MapPost(
@@ -60,6 +65,9 @@ internal static class PredictEndpoints
             .WithMetadata(QuickEndpoint.Metadata, ServedCall.Metadata)
             .WithSummary("Get predictions for examples from a specific version")
             .TakesBody(typeof(PredictBody))
+            .TakesBody(typeof(Stream), MediaBody.ImageType)
+            .TakesBody(typeof(string), MediaBody.TextType)
+            .TakesQuery("explain", MediaExplainHelp)
             .Produces<PredictionResponse>();
         models
             .MapPost(
@@ -145,7 +153,8 @@ internal static class PredictEndpoints
         HttpContext context
     )
     {
-        RequestBodies.RequireJson(context.Request);
+        if (!MediaBody.IsAnnounced(context.Request.ContentType))
+            RequestBodies.RequireJson(context.Request);
         using var body = await RequestBodies.ReadAsync(
             context,
             options.Value.MaxInferenceBytes,

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
+using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving.Files;
 using OrleansMl.Gateway.Trust;
 
@@ -26,7 +27,8 @@ internal static class PredictionOrigins
         if (origins.Count == 0)
             return;
         app.UseWhen(
-            context => IsPrediction(context.Request.Path),
+            context =>
+                IsPrediction(context.Request.Path) || OpenAiDialect.IsCall(context.Request.Path),
             predictions =>
                 predictions.UseCors(policy =>
                     policy

@@ -59,6 +59,7 @@ internal sealed record ComparedSide(
     /// <summary>Joins a batch with the version's features, and counts the rows that are compared.</summary>
     public async Task<InputBatch> JoinAsync(
         IReadOnlyDictionary<string, ColumnBatch> columns,
+        IImageFiles images,
         int count,
         int[] compared,
         CancellationToken cancellationToken
@@ -70,7 +71,7 @@ internal sealed record ComparedSide(
             cancellationToken
         );
         Features = FeatureJoinSummary.Combine(Features, joined.Summarize(compared));
-        return joined;
+        return joined.WithImages(images);
     }
 
     public void Dispose() => Inputs.Dispose();

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Services.Datasets;
@@ -71,6 +72,7 @@ public sealed class ModelComparer(
             outputs.Select(output => output.Truth.Name)
         );
         var (done, unanswered) = (0L, 0L);
+        using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
         foreach (var shard in dataset.Shards)
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
@@ -93,15 +95,13 @@ public sealed class ModelComparer(
                 List<InputBatch> joined = [];
                 foreach (var side in sides)
                     joined.Add(
-                        await side.JoinAsync(columns, batch.Rows, wanted, cancellationToken)
+                        await side.JoinAsync(columns, images, batch.Rows, wanted, cancellationToken)
                     );
-                foreach (var rows in wanted.Chunk(BatchRows))
+                foreach (var rows in SplitForAll(joined, wanted))
                 {
                     var answers = new List<Dictionary<int, ScoredPrediction>[]>();
                     foreach (var (side, inputs) in sides.Zip(joined))
-                        answers.Add(
-                            await AskAsync(side, columns, inputs.Read(rows), cancellationToken)
-                        );
+                        answers.Add(await AskAsync(side, columns, inputs, rows, cancellationToken));
                     unanswered += rows.Count(row =>
                         !Add(tallies, answers, parts, row, RowKey.Of(dataset, model, columns, row))
                     );
@@ -202,6 +202,9 @@ public sealed class ModelComparer(
                 ]
             );
 
+    private static IEnumerable<int[]> SplitForAll(List<InputBatch> sides, int[] rows) =>
+        sides[0].Split(rows, BatchRows).SelectMany(part => sides[^1].Split(part, BatchRows));
+
     private static List<DatasetColumn> SliceColumns(DatasetManifest dataset) =>
         [.. dataset.Schema.Where(column => FeatureColumns.Holds(column.Kind))];
 
@@ -268,10 +271,12 @@ public sealed class ModelComparer(
     private async Task<Dictionary<int, ScoredPrediction>[]> AskAsync(
         ComparedSide side,
         Dictionary<string, ColumnBatch> columns,
-        InputRows rows,
+        InputBatch inputs,
+        int[] positions,
         CancellationToken cancellationToken
     )
     {
+        var rows = await inputs.ReadAsync(positions, cancellationToken);
         var answered = await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken);
         side.HasScored |= answered.Rows.Length > 0;
         side.CountImputed(answered.Imputed);

@@ -2,7 +2,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Labeling;
@@ -22,6 +24,7 @@ public sealed class FunctionBinder(
     IModelSource models,
     ModelSignatures signatures,
     ScoringCalls calls,
+    ILocalArtifacts artifacts,
     IRowExpressions sql,
     TimeProvider time
 )
@@ -192,6 +195,7 @@ public sealed class FunctionBinder(
                 rule,
                 model,
                 await signatures.OfRowsAsync(model, pinned, stop),
+                await DatasetImages.OpenAsync(artifacts, dataset, stop),
                 classes,
                 calls
             );

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Voters;
 using OrleansMl.Core.Serving.Rows;
@@ -14,6 +15,7 @@ internal sealed class ModelVoter(
     LabelingFunctionDocument function,
     ModelVersionId model,
     RowInputs inputs,
+    DatasetImages images,
     LabelClasses classes,
     ScoringCalls calls
 ) : Voter
@@ -45,6 +47,7 @@ internal sealed class ModelVoter(
     protected override void Dispose(bool disposing)
     {
         inputs.Dispose();
+        images.Dispose();
         base.Dispose(disposing);
     }
 
@@ -55,12 +58,12 @@ internal sealed class ModelVoter(
     )
     {
         List<(int, PredictedValue)> predictions = [];
-        var batch = await inputs.JoinAsync(columns, rows, cancellationToken);
-        foreach (var part in Enumerable.Range(0, rows).Chunk(RowsPerCall))
+        var batch = (await inputs.JoinAsync(columns, rows, cancellationToken)).WithImages(images);
+        foreach (var part in batch.Split([.. Enumerable.Range(0, rows)], RowsPerCall))
         {
             var scored = await calls.ScoreAsync(
                 model,
-                batch.Read(part),
+                await batch.ReadAsync(part, cancellationToken),
                 _hasScored,
                 cancellationToken
             );

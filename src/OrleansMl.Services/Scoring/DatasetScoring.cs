@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Validation;
@@ -53,6 +54,7 @@ public sealed class DatasetScoring(
             training,
             inputs.Columns.Select(column => column.Name)
         );
+        using var images = await DatasetImages.OpenAsync(artifacts, manifest, cancellationToken);
         var places = ScoringPlan.Chunks(manifest, spec.ChunkRows).Skip(chunks.Count);
         foreach (var (shard, skip, take) in places)
         {
@@ -61,6 +63,7 @@ public sealed class DatasetScoring(
                 plan,
                 spec,
                 manifest.Shards[shard].Artifact,
+                images,
                 (manifest.Shards.Take(shard).Sum(s => s.Rows), skip, take),
                 batchRows,
                 hasScored: chunks.Exists(done => done.Rows > 0),
@@ -88,7 +91,7 @@ public sealed class DatasetScoring(
             Dataset = spec.Output is { } output
                 ? await report.CommitAsync(
                     output,
-                    await CommitOfAsync(job, plan, chunks, notes, cancellationToken),
+                    await CommitOfAsync(job, manifest, plan, chunks, notes, cancellationToken),
                     cancellationToken
                 )
                 : null,
@@ -99,6 +102,7 @@ public sealed class DatasetScoring(
         ScoringPlan plan,
         InferenceJobSpec spec,
         ArtifactId shard,
+        IImageFiles images,
         (long Before, long Skip, long Take) place,
         int batchRows,
         bool hasScored,
@@ -123,16 +127,17 @@ public sealed class DatasetScoring(
                     plan,
                     spec.Split,
                     batch,
+                    images,
                     batchRows,
                     cancellationToken
                 );
                 if (features is not null)
                     notes = RowNotes.Join(notes, new JobNotes { Features = features });
-                foreach (var rows in parts)
+                foreach (var part in parts)
                 {
                     var answered = await calls.ScoreAsync(
                         spec.Model,
-                        rows,
+                        await part,
                         hasScored || scored.Count > 0,
                         cancellationToken
                     );
@@ -161,10 +166,14 @@ public sealed class DatasetScoring(
     }
 
     /// <summary>Converts the batch's rows of a split to tensors, one part for each call of the model.</summary>
-    private static async Task<(List<InputRows> Parts, FeatureJoinSummary? Features)> ConvertAsync(
+    private static async Task<(
+        IEnumerable<Task<InputRows>> Parts,
+        FeatureJoinSummary? Features
+    )> ConvertAsync(
         ScoringPlan plan,
         string? split,
         DatasetBatch batch,
+        IImageFiles images,
         int batchRows,
         CancellationToken cancellationToken
     )
@@ -173,15 +182,23 @@ public sealed class DatasetScoring(
         if (rows.Length == 0)
             return ([], null);
 
-        var joined = await plan.Rows.JoinAsync(batch.Columns, batch.Rows, cancellationToken);
+        var joined = (
+            await plan.Rows.JoinAsync(batch.Columns, batch.Rows, cancellationToken)
+        ).WithImages(images);
+        var parts = joined
+            .Split(rows, batchRows)
+            .Select(part => joined.ReadAsync(part, cancellationToken));
+
+        // The image files of a whole batch would not fit into memory, so each part is read when it is scored.
         return await ScoringCalls.OffPoolAsync(
-            () => (rows.Chunk(batchRows).Select(joined.Read).ToList(), joined.Summarize(rows)),
+            () => (plan.Inputs.ReadsImageFiles ? parts : [.. parts], joined.Summarize(rows)),
             cancellationToken
         );
     }
 
     private async Task<DatasetCommit> CommitOfAsync(
         InferenceJobSnapshot job,
+        DatasetManifest source,
         ScoringPlan plan,
         List<JobChunk> chunks,
         JobNotes? notes,
@@ -225,6 +242,9 @@ public sealed class DatasetScoring(
                 ),
             ],
             NewShards = files,
+            ImagePacks = plan.Kept.Any(column => column.Kind is ColumnKind.ImageFile)
+                ? source.ImagePacks
+                : null,
             Splits = new SplitPolicy { Kind = SplitKind.Given },
             Statistics = statistics.ToStatistics(),
             Source =

@@ -13,7 +13,7 @@ import numpy as np
 import numpy.typing as npt
 import pandas as pd
 
-from . import _frames, _instances, _references
+from . import _frames, _image_rows, _instances, _references
 from ._bodies import Body, json_body
 from ._prediction_frame import PredictionFrame
 from ._transport import TRANSFER_TIMEOUT, Json, Transport, api, new_id, read_json
@@ -78,7 +78,9 @@ def predict(
     call = _Call(transport, name, reference, headers, ids)
     version = _find_version(transport, name, reference)
 
-    if not isinstance(rows, pd.DataFrame):
+    if images := _image_rows.find(rows, version, _columns_read_by(version) if version else None):
+        scored = _score_images(call, images)
+    elif not isinstance(rows, pd.DataFrame):
         scored = _score_arrays(call, _instances.arrays_of(rows))
     elif version is None:
         scored = _score_frame(call, rows, len(rows))
@@ -172,14 +174,18 @@ def _training_data(transport: Transport, version: Json | None) -> Json | None:
         return None
 
 
-def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Arrays | None:
-    """Returns the model's columns if one of them holds vectors, which the route for tables does not read."""
+def _columns_read_by(version: Json) -> set[str]:
     inputs = version["signature"]["inputs"]
     wanted = {tensor.get("column") or tensor["name"] for tensor in inputs}
     wanted |= {key for tensor in inputs for key in (tensor.get("feature") or {}).get("keys", [])}
     if any(tensor.get("feature") for tensor in inputs):
         wanted.add((version["lineage"].get("data") or {}).get("time"))
+    return wanted
 
+
+def _arrays_with_vectors(frame: pd.DataFrame, version: Json) -> _instances.Arrays | None:
+    """Returns the model's columns if one of them holds vectors, which the route for tables does not read."""
+    wanted = _columns_read_by(version)
     columns = {
         name: values.to_numpy(object) for name, values in _frames.columns_of(frame[:1]).items() if name in wanted
     }
@@ -251,20 +257,40 @@ def _prediction_of(line: Json) -> Json:
 
 
 def _score_arrays(call: _Call, arrays: _instances.Arrays) -> Iterator[Json]:
+    step = _instances.rows_per_request(arrays)
+    for start in range(0, _instances.count_rows(arrays), step):
+        chunk = {name: values[start : start + step] for name, values in arrays.items()}
+        yield from _score_instances(call, _instances.of(chunk))
+
+
+def _score_images(call: _Call, images: _image_rows.ImageRows) -> Iterator[Json]:
+    def score(instances: list[Any]) -> list[Json]:
+        try:
+            return _score_instances(call, instances)
+        except InvalidInputError as error:
+            if len(instances) == 1:
+                return [{"error": str(error).rstrip(".")}]
+            # One damaged file fails its whole request.
+            return [prediction for instance in instances for prediction in score([instance])]
+
+    for request in images.requests():
+        yield from score(request) if isinstance(request, list) else [{"error": str(request).rstrip(".")}]
+
+
+def _score_instances(call: _Call, instances: list[Any]) -> list[Json]:
     def read(response: HTTPResponse) -> Any:
         call.prediction_id = response.headers.get("X-Prediction-Id", call.prediction_id)
         return read_json(response)
 
-    step = _instances.rows_per_request(arrays)
-    for start in range(0, _instances.count_rows(arrays), step):
-        chunk = {name: values[start : start + step] for name, values in arrays.items()}
-        body = json_body({"instances": _instances.of(chunk)})
-        response = call.transport.call(
-            "POST", f"{call.path}/predict", read, body=body, timeout=TRANSFER_TIMEOUT, headers=call.headers
-        )
-        call.version = str(response["version"])
-        for row, prediction in enumerate(response["predictions"]):
-            yield prediction | ({"id": (response["predictionId"], row)} if response.get("predictionId") else {})
+    body = json_body({"instances": instances})
+    response = call.transport.call(
+        "POST", f"{call.path}/predict", read, body=body, timeout=TRANSFER_TIMEOUT, headers=call.headers
+    )
+    call.version = str(response["version"])
+    return [
+        prediction | ({"id": (response["predictionId"], row)} if response.get("predictionId") else {})
+        for row, prediction in enumerate(response["predictions"])
+    ]
 
 
 def _require_id(prediction: Json) -> tuple[str, int]:

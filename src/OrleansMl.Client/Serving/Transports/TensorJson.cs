@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
+using OrleansMl.Client.Serving.Typed;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 
@@ -63,14 +65,26 @@ internal static class TensorJson
                     writer.WriteBooleanValue(value != 0);
                 break;
             case "BYTES":
-                foreach (var text in tensor.AsText())
-                    writer.WriteStringValue(text);
+                for (var at = 0; at < data.Length; )
+                    WriteBytes(writer, FileValue.Instance.Read(data, ref at, []));
                 break;
             default:
                 throw new InvalidInputException(
                     $"tensor '{tensor.Name}' has type '{tensor.Datatype}', expected BOOL, UINT8–64, INT8–64, FP16, FP32, FP64 or BYTES."
                 );
         }
+    }
+
+    private static void WriteBytes(Utf8JsonWriter writer, ReadOnlySpan<byte> element)
+    {
+        // JPEG, PNG and WebP files, which a JSON string cannot hold.
+        if (
+            element is [0xFF, 0xD8, ..] or [0x89, (byte)'P', ..]
+            || (element.StartsWith("RIFF"u8) && element.Contains((byte)0))
+        )
+            writer.WriteBase64StringValue(element);
+        else
+            writer.WriteStringValue(Encoding.UTF8.GetString(element));
     }
 
     private static T Finite<T>(InferenceTensor tensor, T value)

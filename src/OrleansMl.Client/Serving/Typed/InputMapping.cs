@@ -22,7 +22,9 @@ internal sealed class InputMapping<TRow>
         var name = $"'{model.Model}@{model.Version}'";
         var columns = new List<InputColumn<TRow>>();
         var taken = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var property in TypedProperty.Of(typeof(TRow)))
+        foreach (
+            var property in TypedProperty.Of(typeof(TRow)).Select(p => p.ForInputs(model.Inputs))
+        )
         {
             var tensor = property.Fit(model, model.Inputs, "input", "takes");
             if (!taken.Add(tensor.Name))

@@ -54,6 +54,16 @@ internal sealed record TypedProperty(
             );
     }
 
+    /// <summary>Returns the property as one that holds a file, if it is a byte array and its input has the datatype BYTES.</summary>
+    public TypedProperty ForInputs(IReadOnlyList<TensorSignature> inputs) =>
+        Property.PropertyType == typeof(byte[]) && Find(inputs) is { Datatype: "BYTES" }
+            ? this with
+            {
+                Datatype = "BYTES",
+                Value = FileValue.Instance,
+            }
+            : this;
+
     /// <summary>Finds the tensor to which this property maps.</summary>
     /// <param name="model">The model.</param>
     /// <param name="tensors">The model's inputs or outputs.</param>

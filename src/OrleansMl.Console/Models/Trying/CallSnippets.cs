@@ -34,8 +34,15 @@ public sealed class CallSnippets(
     /// <summary>The request's body.</summary>
     public string Body { get; } = $$"""{"instances":[{{row.ToJsonString(Readable)}}]}""";
 
+    /// <summary>The names of the uploaded files, by column.</summary>
+    public IReadOnlyDictionary<string, string> FileNames { get; init; } =
+        new Dictionary<string, string>();
+
     /// <summary>Whether the body is too large to print.</summary>
-    public bool UsesFile => Body.Length > MaxInlineLength;
+    public bool UsesFile => Photo is null && Body.Length > MaxInlineLength;
+
+    /// <summary>The name of the file that is the row's only value, if there is one.</summary>
+    private string? Photo => row.Count == 1 ? FileNames.Values.FirstOrDefault() : null;
 
     /// <summary>A command for a POSIX shell.</summary>
     public string Curl =>
@@ -45,8 +52,12 @@ public sealed class CallSnippets(
             {
                 $"curl {Shell($"{gateway}/api/v1/models/{version.Name}/versions/{version.Version}/predict")}",
                 needsKey ? "-H \"X-Api-Key: $OML_API_KEY\"" : null,
-                "-H 'Content-Type: application/json'",
-                UsesFile ? $"-d @{FileName}" : $"-d {Shell(Body)}",
+                Photo is null
+                    ? "-H 'Content-Type: application/json'"
+                    : "-H 'Content-Type: image/*'",
+                Photo is not null ? $"--data-binary {Shell($"@{Photo}")}"
+                : UsesFile ? $"-d @{FileName}"
+                : $"-d {Shell(Body)}",
             }.OfType<string>()
         );
 
@@ -56,13 +67,17 @@ public sealed class CallSnippets(
         get
         {
             var values = row.Select(cell =>
-                $"{Indent}{Quote(cell.Key)}: {PythonValue(cell.Value)},\n"
+                $"{Indent}{Quote(cell.Key)}: {(Photo is null ? PythonValue(cell.Value) : $"Path({Quote(Photo)})")},\n"
             );
             var rows = UsesFile
                 ? $"with open(\"{FileName}\", encoding=\"utf-8\") as file:\n{Indent}row = json.load(file)[\"instances\"][0]"
                 : $"row = {{\n{string.Concat(values)}}}";
             return $"""
-                {(UsesFile ? "import json\n\n" : "")}import orleansml as oml
+                {(
+                    UsesFile ? "import json\n\n"
+                    : Photo is null ? ""
+                    : "from pathlib import Path\n\n"
+                )}import orleansml as oml
 
                 client = oml.Client({Quote(gateway)}){(needsKey ? "  # reads OML_API_KEY" : "")}
                 {rows}
@@ -77,7 +92,7 @@ public sealed class CallSnippets(
         get
         {
             var values = row.Select(cell =>
-                $"{Indent}[{Quote(cell.Key)}] = {CSharpValue(cell.Value)},\n"
+                $"{Indent}[{Quote(cell.Key)}] = {(Photo is null ? CSharpValue(cell.Value) : $"File.ReadAllBytes({Quote(Photo)})")},\n"
             );
             var rows = UsesFile
                 ? $"var row = JsonNode.Parse(File.ReadAllText(\"{FileName}\"))![\"instances\"]![0]\n{Indent}.Deserialize<Dictionary<string, object?>>()!;"

@@ -15,7 +15,7 @@ internal static class ExampleValues
     /// <param name="dataset">The training data; null if the viewer may not read it.</param>
     public static string Of(InputField field, DatasetManifest? dataset)
     {
-        if (field.IsLookedUp || field.Kind is FieldKind.Image)
+        if (field.IsLookedUp || field.Kind is FieldKind.Image or FieldKind.ImageFile)
             return "";
 
         var isPersonal = dataset?.PersonalData?.Any(column => column.Column == field.Name) == true;

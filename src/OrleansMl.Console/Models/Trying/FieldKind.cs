@@ -26,4 +26,7 @@ public enum FieldKind
 
     /// <summary>A tensor as JSON, which a script can fill from an image file.</summary>
     Image,
+
+    /// <summary>An uploaded image file, whose text is its content as base64.</summary>
+    ImageFile,
 }

@@ -63,7 +63,11 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
             ? text.Length == 0
             : string.IsNullOrWhiteSpace(text);
         if (isEmpty && IsRequired)
-            throw new InvalidInputException("Enter a value: this input cannot be missing.");
+            throw new InvalidInputException(
+                Kind is FieldKind.ImageFile
+                    ? "Choose a JPEG, PNG or WebP file."
+                    : "Enter a value: this input cannot be missing."
+            );
         if (isEmpty)
             return Input.AllowsMissing || IsLookedUp ? null : JsonValue.Create("");
 
@@ -82,12 +86,16 @@ public sealed record InputField(TensorSignature Input, FieldKind Kind, bool IsKe
                 ? JsonValue.Create(DatasetDates.Format(moment))
                 : throw Invalid("a date such as 2025-03-31 or 2025-03-31 14:05", text),
             FieldKind.Tensor or FieldKind.Image => ParseJson(text),
+            FieldKind.ImageFile => JsonValue.Create(text),
             _ => ParseNumber(text),
         };
     }
 
     private static FieldKind KindOf(TensorSignature input)
     {
+        if (input.Kind is ColumnKind.ImageFile)
+            return FieldKind.ImageFile;
+
         long[] row = [.. input.Shape.Skip(1)];
         var isImage =
             input.Datatype is "UINT8" or "FP32"

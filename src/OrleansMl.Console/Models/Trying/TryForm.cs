@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
@@ -26,6 +27,28 @@ internal sealed class TryForm(IReadOnlyList<InputField> fields)
 
     /// <summary>The problems that <see cref="Parse"/> found, by the same names.</summary>
     public Dictionary<string, string> Errors { get; } = [];
+
+    /// <summary>The names of the uploaded files, by input.</summary>
+    public Dictionary<string, string> FileNames { get; } = [];
+
+    /// <summary>Whether the form has a field for a file.</summary>
+    public bool HasUploads => !IsWide && fields.Any(each => each.Kind is FieldKind.ImageFile);
+
+    /// <summary>Takes the files of a submitted form, after its texts.</summary>
+    public async Task ReadFilesAsync(IFormFileCollection files, CancellationToken cancellationToken)
+    {
+        foreach (var each in fields.Where(each => each.Kind is FieldKind.ImageFile))
+        {
+            if (files[Prefix + each.Name] is not { Length: > 0 } file)
+                continue;
+
+            var content = new byte[file.Length];
+            await using var stream = file.OpenReadStream();
+            await stream.ReadExactlyAsync(content, cancellationToken);
+            Texts[Prefix + each.Name] = Convert.ToBase64String(content);
+            FileNames[each.Name] = file.FileName;
+        }
+    }
 
     /// <summary>Takes the texts of a submitted form or a link.</summary>
     public void Read(Func<string, string> submitted)

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 
@@ -8,6 +9,9 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
 {
     /// <summary>The group of calls that leave nothing open: no variable dimension but the first, and all outputs.</summary>
     public static BatchGroup Plain { get; } = new([], []);
+
+    // Batching large photos would copy them, and decode them on one thread.
+    private const int MaxBatchedImageBytes = 1 << 20;
 
     private readonly long[] _dimensions;
     private readonly string[] _outputs;
@@ -45,6 +49,10 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
             // No rows, other rows than the first input, or a value in place of a default, which others don't have: not to be put together.
             if (
                 signature.Inputs[i].Optional
+                || (
+                    signature.Inputs[i].Kind is ColumnKind.ImageFile
+                    && inputs[i].Data.Length > MaxBatchedImageBytes
+                )
                 || (
                     declared is [< 0, ..]
                     && (inputs[i].Shape[0] == 0 || inputs[i].Shape[0] != inputs[0].Shape[0])

@@ -41,9 +41,10 @@ internal sealed class CallerInputs(
             : [.. signatures.Select(input => input with { Columns = null })];
     }
 
-    /// <summary>Dates and booleans are parsed by their column type, so the pipeline needs the type that its models agree on.</summary>
+    /// <summary>Dates, booleans and image files are parsed by their column type, so the pipeline needs the type that its models agree on.</summary>
     private static ColumnKind? KindOf(List<TensorSignature> takers) =>
-        takers is [{ Kind: ColumnKind.Date or ColumnKind.Boolean } first, ..]
+        takers
+            is [{ Kind: ColumnKind.Date or ColumnKind.Boolean or ColumnKind.ImageFile } first, ..]
         && takers.TrueForAll(taker => taker.Kind == first.Kind)
             ? first.Kind
             : null;

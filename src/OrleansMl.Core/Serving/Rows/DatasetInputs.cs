@@ -15,6 +15,14 @@ public sealed class DatasetInputs
     private const string ImageAdvice =
         " An image input must be UINT8 or FP32, with the shape [N, height, width, channels] or [N, channels, height, width]. If both orders fit, export the model with a dimension named 'channels'.";
 
+    private const string ImageFileAdvice =
+        " To score image files, import the model together with its preprocessing.";
+
+    // An encoder needs milliseconds per row, and online requests wait while a call runs.
+    private const int MaxImageRows = 16;
+    private const int MaxTextRows = 64;
+    private const int MaxImageBytes = 16 << 20;
+
     private readonly InputColumn[] _columns;
     private readonly ModelSignature _signature;
 
@@ -27,6 +35,9 @@ public sealed class DatasetInputs
 
     /// <summary>The columns to read, in the order of the inputs that they fill.</summary>
     public IReadOnlyList<DatasetColumn> Columns { get; }
+
+    /// <summary>Whether an input reads a column of image files.</summary>
+    public bool ReadsImageFiles => Columns.Any(column => column.Kind is ColumnKind.ImageFile);
 
     /// <summary>The model's signature, with the columns that were matched to its inputs.</summary>
     internal ModelSignature Signature => _signature;
@@ -70,34 +81,77 @@ public sealed class DatasetInputs
             columns[i] = new InputColumn(inputs[i], read(input, column));
             if (!columns[i].Fits())
                 throw new InvalidInputException(
-                    $"The model's input '{input.Name}' expects {(input.Kind is ColumnKind.Date ? "dates with " : "")}the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}], but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape.{(column.Kind is ColumnKind.Image ? ImageAdvice : "")}"
+                    $"The model's input '{input.Name}' expects {(input.Kind is ColumnKind.Date ? "dates with " : "")}the datatype {input.Datatype} and the shape [{string.Join(", ", input.Shape)}], but column '{column.Name}' ({DatasetSchemas.Describe(column)}) cannot be converted to that type and shape.{AdviceFor(input, column)}"
                 );
         }
         return new DatasetInputs(matched, columns) { Note = note };
     }
 
+    /// <summary>Splits rows into the parts for one call of the model each, with a bounded size of image files per part.</summary>
+    /// <param name="columns">The values of <see cref="Columns"/>.</param>
+    /// <param name="rows">The rows' positions in the batch.</param>
+    /// <param name="maxRows">The most rows per part. Models with preprocessing get fewer.</param>
+    /// <param name="images">The files of the image columns, if there are any.</param>
+    public IEnumerable<int[]> Split(
+        IReadOnlyList<ColumnBatch> columns,
+        int[] rows,
+        int maxRows,
+        IImageFiles? images = null
+    )
+    {
+        if (_signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile))
+            maxRows = Math.Min(maxRows, MaxImageRows);
+        else if (_signature.Inputs.Any(input => input.Preprocessed))
+            maxRows = Math.Min(maxRows, MaxTextRows);
+
+        if (images is null || !ReadsImageFiles)
+            return rows.Chunk(maxRows);
+
+        var files = Columns
+            .Zip(columns)
+            .Where(column => column.First.Kind is ColumnKind.ImageFile)
+            .Select(column => column.Second.Texts!)
+            .ToList();
+        return SplitBySize(
+            rows,
+            maxRows,
+            row => files.Sum(keys => keys[row] is { } key ? images.LengthOf(key) : 0L)
+        );
+    }
+
     /// <summary>Some rows of a batch as the model's inputs. A value that an input can't take costs its row alone; a missing one is imputed if the signature has a value for it.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
     /// <param name="rows">Which rows, by their number in the batch.</param>
-    public InputRows Read(IReadOnlyList<ColumnBatch> columns, int[] rows) =>
-        Read(columns, rows, imputes: true);
+    /// <param name="images">The files of the image columns, if there are any.</param>
+    public InputRows Read(
+        IReadOnlyList<ColumnBatch> columns,
+        int[] rows,
+        IImageFiles? images = null
+    ) => Read(columns, rows, images, imputes: true);
 
     /// <summary>Some rows of a batch as the model's inputs, all of them.</summary>
     /// <param name="columns">The values of <see cref="Columns"/>.</param>
     /// <param name="rows">Which rows, by their number in the batch.</param>
+    /// <param name="images">The files of the image columns, if there are any.</param>
     /// <exception cref="InvalidInputException">A value is missing, or the input can't take it; the message names column and row.</exception>
     public IReadOnlyList<InferenceTensor> ToTensors(
         IReadOnlyList<ColumnBatch> columns,
-        ReadOnlySpan<int> rows
+        ReadOnlySpan<int> rows,
+        IImageFiles? images = null
     )
     {
-        var read = Read(columns, rows.ToArray(), imputes: false);
+        var read = Read(columns, rows.ToArray(), images, imputes: false);
         return read.Refused is [var note, ..]
             ? throw new InvalidInputException($"Row {note.Row} of the batch: {note.Text}.")
             : read.Tensors;
     }
 
-    private InputRows Read(IReadOnlyList<ColumnBatch> columns, int[] rows, bool imputes)
+    private InputRows Read(
+        IReadOnlyList<ColumnBatch> columns,
+        int[] rows,
+        IImageFiles? images,
+        bool imputes
+    )
     {
         ArgumentNullException.ThrowIfNull(columns);
         ArgumentNullException.ThrowIfNull(rows);
@@ -107,7 +161,7 @@ public sealed class DatasetInputs
         var tensors = new InferenceTensor[_columns.Length];
         for (var i = 0; i < tensors.Length; i++)
             tensors[i] = _columns[i]
-                .Read(columns[i], rows, refused, unseen, imputes ? imputed : null);
+                .Read(columns[i], rows, refused, unseen, imputes ? imputed : null, images);
         if (refused.Count == 0)
             return new InputRows(rows, PackedInputs.Pack(_signature, tensors), [], unseen)
             {
@@ -121,11 +175,37 @@ public sealed class DatasetInputs
         int[] good = [.. rows.Where(row => !bad.Contains(row))];
         return good.Length == 0
             ? new InputRows([], [], first, [])
-            : Read(columns, good, imputes) with
+            : Read(columns, good, images, imputes) with
             {
                 Refused = first,
             };
     }
+
+    private static IEnumerable<int[]> SplitBySize(int[] rows, int maxRows, Func<int, long> sizeOf)
+    {
+        var (first, bytes) = (0, 0L);
+        for (var i = 0; i < rows.Length; i++)
+        {
+            var size = sizeOf(rows[i]);
+            if (i > first && (i - first == maxRows || bytes + size > MaxImageBytes))
+            {
+                yield return rows[first..i];
+                (first, bytes) = (i, 0);
+            }
+            bytes += size;
+        }
+        if (first < rows.Length)
+            yield return rows[first..];
+    }
+
+    private static string AdviceFor(TensorSignature input, DatasetColumn column) =>
+        (input.Kind, column.Kind) switch
+        {
+            (ColumnKind.ImageFile, _) => " The input takes JPEG, PNG or WebP files.",
+            (_, ColumnKind.Image) => ImageAdvice,
+            (null, ColumnKind.ImageFile) => ImageFileAdvice,
+            _ => "",
+        };
 
     private static string Names(IReadOnlyList<DatasetColumn> schema) =>
         string.Join(", ", schema.Select(column => $"'{column.Name}'"));

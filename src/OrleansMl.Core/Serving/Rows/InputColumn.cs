@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Text;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
@@ -37,6 +38,8 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
         var shape = input.Signature.Shape;
         if (shape.Count == 0 || shape[0] >= 0)
             return false;
+        if (input.Signature.Kind is ColumnKind.ImageFile)
+            return column.Kind is ColumnKind.ImageFile or ColumnKind.Text;
         if (column is { Kind: ColumnKind.Image, Shape.Count: >= 2 })
             return _image is not null && input.Signature.Datatype is "UINT8" or "FP32";
 
@@ -52,6 +55,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             && column.Kind switch
             {
                 ColumnKind.Image => datatype is "UINT8" or "FP32",
+                ColumnKind.ImageFile => false,
                 ColumnKind.Vector => input is { Size: > 0, IsDate: false } && datatype != "BF16",
                 // Moments and numbers have no common unit: only an input of dates takes dates.
                 ColumnKind.Date => input.Signature.Kind is ColumnKind.Date || input.Size == 0,
@@ -70,12 +74,14 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
     /// <param name="refused">Receives the cells that the input cannot take.</param>
     /// <param name="unseen">Receives the categories that training never saw.</param>
     /// <param name="imputed">Receives the missing cells that were imputed; null: none are imputed.</param>
+    /// <param name="images">The files of an image column.</param>
     public InferenceTensor Read(
         ColumnBatch values,
         ReadOnlySpan<int> rows,
         List<CellNote> refused,
         List<CellNote> unseen,
-        List<CellNote>? imputed = null
+        List<CellNote>? imputed = null,
+        IImageFiles? images = null
     ) =>
         new()
         {
@@ -90,6 +96,7 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
                     rows
                 ),
                 ColumnKind.Vector => Elements(values.Vectors, rows, refused),
+                ColumnKind.ImageFile => Files(values, rows, refused, images),
                 _ => Cells(values, rows, refused, unseen, imputed),
             },
         };
@@ -145,6 +152,31 @@ internal sealed class InputColumn(ModelInput input, DatasetColumn column)
             data.Advance(written);
         }
         return data.WrittenMemory;
+    }
+
+    private byte[] Files(
+        ColumnBatch values,
+        ReadOnlySpan<int> rows,
+        List<CellNote> refused,
+        IImageFiles? images
+    )
+    {
+        if (images is null)
+            throw new InvalidInputException(
+                $"Column '{column.Name}' holds image files, which this operation does not support."
+            );
+
+        List<byte[]> files = new(rows.Length);
+        foreach (var row in rows)
+        {
+            if (values.Texts![row] is { } key)
+                files.Add(images.Read(key));
+            else if (input.Signature.AllowsMissing)
+                files.Add([]);
+            else
+                refused.Add(new CellNote(row, column.Name, Reason(values, row, isMissing: true)));
+        }
+        return TensorValues.OfBytes(files);
     }
 
     /// <summary>Converts vectors to a datatype that cannot hold every float, as that of token IDs.</summary>

@@ -33,7 +33,7 @@ public sealed record RowSource(string Name, IReadOnlyList<DatasetColumn> Schema)
     public DatasetColumn ReadFor(Contracts.Models.TensorSignature tensor, DatasetColumn column)
     {
         ArgumentNullException.ThrowIfNull(column);
-        if (!IsFile || column.Shape.Count > 0)
+        if (!IsFile || column.Shape.Count > 0 || column.Kind is ColumnKind.ImageFile)
             return column;
 
         return column with

@@ -88,19 +88,28 @@ public sealed class TableInputs
     /// <param name="batch">The batch as it was read.</param>
     /// <param name="joined">The same batch with its features.</param>
     /// <param name="rows">The rows' positions in the batch.</param>
-    public InputRows Read(TableBatch batch, InputBatch joined, int[] rows)
+    /// <param name="cancellationToken">Cancels the conversion.</param>
+    public async Task<InputRows> ReadAsync(
+        TableBatch batch,
+        InputBatch joined,
+        int[] rows,
+        CancellationToken cancellationToken
+    )
     {
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(joined);
         ArgumentNullException.ThrowIfNull(rows);
         if (batch.Unread.Count == 0)
-            return joined.Read(rows);
+            return await joined.ReadAsync(rows, cancellationToken);
         var inputs = Inputs.Columns.Select(column => column.Name).ToHashSet();
         var unread = batch
             .Unread.Where(cell => inputs.Contains(cell.Column))
             .DistinctBy(cell => cell.Row)
             .ToDictionary(cell => cell.Row);
-        var read = joined.Read([.. rows.Where(row => !unread.ContainsKey(row))]);
+        var read = await joined.ReadAsync(
+            [.. rows.Where(row => !unread.ContainsKey(row))],
+            cancellationToken
+        );
         return read with
         {
             Refused =
@@ -138,6 +147,7 @@ public sealed class TableInputs
             ColumnKind.Integer => "an integer",
             ColumnKind.Boolean => "true or false",
             ColumnKind.Date => "a date",
+            ColumnKind.ImageFile => "the path of an uploaded image file",
             _ => "a number",
         };
 }

@@ -18,6 +18,12 @@ class Model:
 
     def __init__(self, path: Path) -> None:
         self.signature = json.loads(path.with_name("signature.json").read_text(encoding="utf-8"))
+        if names := [spec["name"] for spec in self.signature["inputs"] if spec.get("preprocessed")]:
+            raise NotImplementedError(
+                f"pyfunc cannot run this model, because OrleansMl decodes or tokenizes its inputs {names}. "
+                "Send images and text to the cluster's invocations endpoint. The ONNX file itself takes preprocessed "
+                "tensors (resized pixels or token IDs), as its metadata 'orleansml.preprocessing' describes."
+            )
         self.session = onnxruntime.InferenceSession(str(path), providers=["CPUExecutionProvider"])
 
     def predict(self, data: Any, params: Any = None) -> Any:

@@ -5,6 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Validation;
 using OrleansMl.Gateway.Datasets;
@@ -68,6 +69,11 @@ internal sealed class DatasetPredictions(
             dataset.Id,
             context.RequestAborted
         );
+        using var images = await DatasetImages.OpenAsync(
+            artifacts,
+            dataset,
+            context.RequestAborted
+        );
         var table = new ScoredTable(
             RowSource.Of(dataset),
             [
@@ -76,13 +82,17 @@ internal sealed class DatasetPredictions(
                     .OfType<string>()
                     .Select(warning => $"warning: {warning}"),
             ],
-            columns => ReadAsync(dataset, split, columns, context.RequestAborted)
-        );
+            columns => ReadAsync(dataset, images, split, columns, context.RequestAborted)
+        )
+        {
+            Images = images,
+        };
         await stream.WriteAsync(route, table, context);
     }
 
     private async IAsyncEnumerable<(TableBatch Batch, int[] Rows)> ReadAsync(
         DatasetManifest dataset,
+        DatasetImages images,
         string? split,
         IReadOnlyList<TableColumn> columns,
         [EnumeratorCancellation] CancellationToken cancellationToken
@@ -107,7 +117,7 @@ internal sealed class DatasetPredictions(
                 if (rows.Length > 0)
                     yield return (
                         await ScoringCalls.OffPoolAsync(
-                            () => ToTable(batch, rows, stored, columns, before),
+                            () => ToTable(batch, rows, stored, columns, images, before),
                             cancellationToken
                         ),
                         rows
@@ -122,6 +132,7 @@ internal sealed class DatasetPredictions(
         int[] rows,
         List<DatasetColumn> stored,
         IReadOnlyList<TableColumn> columns,
+        DatasetImages images,
         long before
     )
     {
@@ -141,7 +152,10 @@ internal sealed class DatasetPredictions(
 
             var texts = new string?[batch.Rows];
             foreach (var row in rows)
-                texts[row] = TextOf(column, values, row) ?? "";
+                texts[row] =
+                    column.Kind is ColumnKind.ImageFile && values.Texts![row] is { } hash
+                        ? images.NameOf(hash)
+                        : TextOf(column, values, row) ?? "";
             return new ColumnBatch { Texts = texts };
         }
     }

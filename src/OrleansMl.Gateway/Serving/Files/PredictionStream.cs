@@ -80,13 +80,23 @@ internal sealed class PredictionStream(
         var batches = 0UL;
         await foreach (var (batch, wanted) in table.Read(inputs.Columns))
         {
-            var joined = await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted);
+            var joined = (await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted)).WithImages(
+                table.Images
+            );
             var step = explain is null
                 ? BatchRows
-                : ExplainedRows(inputs.Read(batch, joined, [.. wanted.Take(BatchRows)]), explain);
-            foreach (var rows in wanted.Chunk(step))
+                : ExplainedRows(
+                    await inputs.ReadAsync(
+                        batch,
+                        joined,
+                        joined.Split(wanted, BatchRows).First(),
+                        aborted
+                    ),
+                    explain
+                );
+            foreach (var rows in joined.Split(wanted, step))
             {
-                var read = inputs.Read(batch, joined, rows);
+                var read = await inputs.ReadAsync(batch, joined, rows, aborted);
                 if (read.Rows.Length > 0)
                     await ChargeAsync(
                         context,

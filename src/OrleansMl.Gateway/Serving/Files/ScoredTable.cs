@@ -11,4 +11,8 @@ internal sealed record ScoredTable(
     RowSource Source,
     IReadOnlyList<string> Reading,
     Func<IReadOnlyList<TableColumn>, IAsyncEnumerable<(TableBatch Batch, int[] Rows)>> Read
-);
+)
+{
+    /// <summary>The files to which its image columns refer; null if there are none.</summary>
+    public IImageFiles? Images { get; init; }
+}

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Rows;
 
@@ -10,6 +11,7 @@ namespace OrleansMl.Gateway.Serving.Json;
 internal sealed class InstanceColumn
 {
     private const int MaxShown = 40;
+    private const int LongText = 1_024;
 
     private readonly ModelInput _input;
     private readonly string _datatype;
@@ -99,9 +101,16 @@ internal sealed class InstanceColumn
 
     private void AppendValue(ref Utf8JsonReader reader, int index, int rows)
     {
+        if (reader.TokenType == JsonTokenType.StartObject && TryAppendFile(ref reader, index))
+            return;
+
         // An escaped text is never longer than its escapes.
         var length = reader.TokenType == JsonTokenType.String ? reader.ValueSpan.Length : 0;
-        var target = Room(_size > 0 ? _size : ModelInput.ElementBytes + length, rows);
+        // One long string says nothing about the length of the others.
+        var target = Room(
+            _size > 0 ? _size : ModelInput.ElementBytes + length,
+            length > LongText ? 1 : rows
+        );
         int written;
         if (
             _size > 0
@@ -123,6 +132,33 @@ internal sealed class InstanceColumn
             _unseen.Add(new CellNote(index, Name, Show(ref reader)));
         _length += written;
         _written++;
+    }
+
+    // TensorFlow Serving's {"b64": "…"}. Unlike a plain string, it cannot be mistaken for text.
+    private bool TryAppendFile(ref Utf8JsonReader reader, int index)
+    {
+        var file = reader;
+        if (
+            !file.Read()
+            || file.TokenType != JsonTokenType.PropertyName
+            || !file.ValueTextEquals("b64"u8)
+            || !file.Read()
+            || file.TokenType != JsonTokenType.String
+        )
+            return false;
+        if (_input.Signature.Kind is not ColumnKind.ImageFile)
+            throw new InvalidInputException(
+                $"instances[{index}].{Name}: expected {_input.Expected}, got a file."
+            );
+
+        AppendValue(ref file, index, rows: 1);
+        if (!file.Read() || file.TokenType != JsonTokenType.EndObject)
+            throw new InvalidInputException(
+                $"instances[{index}].{Name}: expected 'b64' to be the only key of a file."
+            );
+
+        reader = file;
+        return true;
     }
 
     // What isn't written as the datatype is: 0 for false, "41" for 41, a number for a category.

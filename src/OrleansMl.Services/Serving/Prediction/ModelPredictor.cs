@@ -57,9 +57,15 @@ public sealed class ModelPredictor(
     {
         if (PredictionTraces.IsOn)
             return PredictWithTracingAsync(route, request, cancellationToken);
-        if (features is null || signatures!.HasNoFeatures(route.Version))
+        if (
+            signatures is null
+            || (
+                signatures.HasNoFeatures(route.Version)
+                && !signatures.TakesImageFiles(route.Version)
+            )
+        )
             return PredictCoreAsync(route, request, cancellationToken);
-        return PredictWithFeaturesAsync(route, request, cancellationToken);
+        return PrepareAndPredictAsync(route, request, cancellationToken);
     }
 
     /// <summary>Routes the request and runs the selected version.</summary>
@@ -136,7 +142,7 @@ public sealed class ModelPredictor(
         using var span = PredictionTraces.Begin(route);
         try
         {
-            return await PredictWithFeaturesAsync(route, request, cancellationToken);
+            return await PrepareAndPredictAsync(route, request, cancellationToken);
         }
         catch (Exception error)
         {
@@ -146,19 +152,21 @@ public sealed class ModelPredictor(
         }
     }
 
-    /// <summary>Looks up the features that the caller omitted, then makes the prediction.</summary>
-    private async ValueTask<InferenceResponse> PredictWithFeaturesAsync(
+    /// <summary>Decodes base64 images and looks up the features that the caller omitted, then makes the prediction.</summary>
+    private async ValueTask<InferenceResponse> PrepareAndPredictAsync(
         InferenceRoute route,
         InferenceRequest request,
         CancellationToken cancellationToken
     )
     {
-        if (features is null || signatures!.HasNoFeatures(route.Version))
+        if (signatures is null)
             return await PredictCoreAsync(route, request, cancellationToken);
 
         // Fetching the signature records whether the version has features.
-        await signatures.GetAsync(route.Version, cancellationToken);
-        if (signatures.HasNoFeatures(route.Version))
+        var signature = await signatures.GetAsync(route.Version, cancellationToken);
+        if (signatures.TakesImageFiles(route.Version))
+            request = Base64Images.Decode(route.Version, signature, request);
+        if (features is null || signatures.HasNoFeatures(route.Version))
             return await PredictCoreAsync(route, request, cancellationToken);
 
         var (completedRequest, snapshot, summary, imputed) = await features.Value.CompleteAsync(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
@@ -14,6 +15,7 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     private const int MaxRemembered = 4096;
     private readonly ConcurrentDictionary<ModelVersionId, ModelSignature> _signatures = new();
     private readonly ConcurrentDictionary<ModelVersionId, bool> _featured = new();
+    private readonly ConcurrentDictionary<ModelVersionId, bool> _withImages = new();
 
     /// <summary>The version's signature.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
@@ -88,6 +90,9 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
     internal bool HasNoFeatures(ModelVersionId version) =>
         _signatures.ContainsKey(version) && (_featured.IsEmpty || !_featured.ContainsKey(version));
 
+    /// <summary>Whether a version whose signature was fetched takes image files.</summary>
+    internal bool TakesImageFiles(ModelVersionId version) => _withImages.ContainsKey(version);
+
     private bool UsesFeatures(ModelVersionId version) =>
         features is not null && _featured.ContainsKey(version);
 
@@ -104,6 +109,8 @@ public sealed class ModelSignatures(IModelSource source, Lazy<IInputFeatures>? f
         var signature = TrainedColumns.SignatureOf(record);
         if (signature.Inputs.Any(input => input.Feature is not null))
             _featured[version] = true;
+        if (signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile))
+            _withImages[version] = true;
         return _signatures[version] = signature;
     }
 }

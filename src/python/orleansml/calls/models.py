@@ -31,6 +31,7 @@ class ModelCalls(TaskCalls):
         """Returns a model's predictions, with the index of `rows`.
 
         `rows` is a DataFrame, whose columns are matched by name, or an array, a tensor or a dict of these.
+        An image input takes paths, the bytes of files, or Pillow images.
         The result has the column `prediction` and, for a classifier, a column `probability_CLASS` per class.
         A model with several outputs gets a column per output. With `errors="coerce"`, a row of a DataFrame that
         cannot be scored gets missing values and a warning instead of raising InvalidInputError.

@@ -140,6 +140,7 @@ internal static class AccessTable
         POST /api/v1/models/{model}/versions/{reference}/predict
         POST /api/v1/models/{model}/shap
         POST /api/v1/models/{model}/versions/{reference}/shap
+        POST /v1/embeddings <- {"model":"$","input":"text"}
         POST /api/v1/models/{model}/invocations
         POST /api/v1/models/{model}/versions/{reference}/invocations
         POST /api/v1/models/{model}/predict/file
