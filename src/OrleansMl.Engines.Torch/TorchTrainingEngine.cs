@@ -11,6 +11,7 @@ using OrleansMl.Engines.Torch.Checks;
 using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Text;
+using OrleansMl.Engines.Torch.Datasets.Embeddings;
 using OrleansMl.Engines.Torch.Debugging;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
@@ -45,7 +46,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     /// <param name="reader">Reads the dataset's shards.</param>
     /// <param name="time">For seconds of training and between checkpoints.</param>
     /// <param name="options">Limits; null: the defaults.</param>
-    /// <param name="reference">The serving engine, which the graph interpreter is compared with. Imported graphs cannot be trained without it.</param>
+    /// <param name="reference">The serving engine, which runs frozen encoders and checks the graph interpreter. Other trainings do not need it.</param>
     public TorchTrainingEngine(
         IDatasetReader reader,
         TimeProvider time,
@@ -144,7 +145,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             torch.set_num_threads(job.Threads);
 
         var plan = TrainingPlanner.Plan(
-            job.ParseConfig(),
+            job.ParseConfig(File.OpenRead),
             job.Dataset,
             dataDecides: job.DataDecides,
             start: StartWeights.Read(job.Start)
@@ -172,10 +173,18 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 },
             };
 
+        using var embeddings = new FrozenEmbeddings(_reader, job, BudgetOf(job), observer, _time);
+        plan = embeddings.Prepare(plan, _reference);
+        if (plan is null)
+            return new TrainingOutcome { HandedOver = true };
+
         var diagnosis = RunDiagnosis.Start(job, plan, observer);
         try
         {
-            return TrainAlone(job, plan, observer, diagnosis, rounds, events);
+            return TrainAlone(job, plan, embeddings, observer, diagnosis, rounds, events) with
+            {
+                EmbeddingSeconds = embeddings.Seconds,
+            };
         }
         catch (Exception e) when (e is InvalidInputException or OperationCanceledException)
         {
@@ -188,6 +197,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     private TrainingOutcome TrainAlone(
         AttemptInput job,
         TrainingPlan plan,
+        FrozenEmbeddings embeddings,
         ITrainingObserver observer,
         RunDiagnosis? diagnosis,
         ITrainingRounds? rounds,
@@ -220,7 +230,11 @@ public sealed class TorchTrainingEngine : ITrainingEngine
 
         var cache = _tables.For(job, plan, BudgetOf(job));
         using var placement = new TablePlacement(job, plan, BudgetOf(job), observer);
-        var loader = new TableLoader(_reader, placement);
+        var loader = new TableLoader(_reader, placement)
+        {
+            Embeddings = embeddings,
+            Images = job.OpenImages(),
+        };
         Directory.CreateDirectory(job.ScratchDirectory);
         var preflight = plan.Model.Graph is null
             ? null
@@ -283,7 +297,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 TrainingSeconds = trainer.Seconds,
             };
         var evaluations = trainer.Evaluate().WithKeys(KeyColumns.Of(plan, job.Dataset));
-        var files = new ModelFiles(job.ScratchDirectory);
+        var files = new ModelFiles(job.ScratchDirectory, plan.FileOf);
         trainer.Write(files);
         placement.Spill?.Release();
         var outcome = new TrainingOutcome

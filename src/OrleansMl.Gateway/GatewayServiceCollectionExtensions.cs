@@ -96,6 +96,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<Derivations>();
         services.AddProjectIsolation();
         services.TryAddSingleton<TrainingStarts>();
+        services.TryAddSingleton<TrainingEncoders>();
         services.AddSingleton<TrainabilityReader>();
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<RunSubmission>();

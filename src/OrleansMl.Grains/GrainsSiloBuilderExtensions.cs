@@ -89,6 +89,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddCheckedOptions<TrainingRunOptions>(TrainingRunOptions.Section);
         services.AddCheckedOptions<TrainingPoolOptions>(TrainingPoolOptions.Section);
         services.TryAddSingleton<TrainingStarts>();
+        services.TryAddSingleton<TrainingEncoders>();
         services.TryAddSingleton<DataResolver>();
         services.TryAddSingleton<RunSubmission>();
         services.TryAddSingleton<ScoringSubmission>();

@@ -54,7 +54,10 @@ internal sealed class RunLines(TimeProvider timeProvider)
             && e.Run.Phase == TrainingRunPhase.Running
             && timeProvider.GetElapsedTime(_written) >= Pause
         )
-            lines.Add($"step {e.Run.Progress?.Step}/{e.Run.Progress?.TotalSteps}: {_figures}");
+            lines.Add(
+                e.Run.Progress?.Preparation
+                    ?? $"step {e.Run.Progress?.Step}/{e.Run.Progress?.TotalSteps}: {_figures}"
+            );
         if (lines.Count > 0)
             _written = timeProvider.GetTimestamp();
         return lines;

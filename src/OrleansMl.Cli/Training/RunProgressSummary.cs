@@ -23,6 +23,9 @@ internal sealed class RunProgressSummary
 
     public override string ToString()
     {
+        if (_progress?.Preparation is { } preparation)
+            return preparation;
+
         var parts = new List<string>();
         if (_progress is { Epochs: > 0 } progress)
             parts.Add($"epoch {progress.Epoch}/{progress.Epochs}");

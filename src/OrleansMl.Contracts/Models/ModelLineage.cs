@@ -60,4 +60,9 @@ public sealed record ModelLineage
     [Id(60)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyGuarantee? Privacy { get; init; }
+
+    /// <summary>The pretrained encoders that the version contains; null if there are none.</summary>
+    [Id(110)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ModelVersionId>? Encoders { get; init; }
 }

@@ -134,4 +134,8 @@ public sealed record SearchState
 
     /// <summary>Whether each trial is validated on rows that are later in time than its training rows.</summary>
     public bool IsValidatedByTime { get; init; }
+
+    /// <summary>The pretrained encoders that the trials and the final run use; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PinnedEncoder>? Encoders { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Training;
 
 /// <summary>The progress of a training run.</summary>
@@ -24,4 +26,9 @@ public sealed record TrainingProgress
     /// <summary>Training examples per second in this attempt, excluding evaluation and checkpointing.</summary>
     [Id(4)]
     public double ExamplesPerSecond { get; init; }
+
+    /// <summary>What the run is doing before its first step, such as <c>embedding 'image': 640 of 2,000 rows</c>; otherwise null.</summary>
+    [Id(5)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Preparation { get; init; }
 }

@@ -122,4 +122,9 @@ public sealed record TrainingRunSpec
     [Id(61)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Privacy.PrivacyPolicy? DatasetPolicy { get; init; }
+
+    /// <summary>The pretrained encoders of the model's inputs; null if there are none.</summary>
+    [Id(110)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PinnedEncoder>? Encoders { get; init; }
 }

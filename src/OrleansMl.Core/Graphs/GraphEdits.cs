@@ -40,4 +40,40 @@ public static class GraphEdits
         )
             value.Name = name;
     }
+
+    /// <summary>Prefixes the names of all tensors, nodes and symbolic dimensions, including those in subgraphs.</summary>
+    public static void AddPrefix(this OnnxModel model, string prefix)
+    {
+        var nodes = model.Graph.Node.SelectMany(OnnxNodes.WithNested).ToList();
+        foreach (var node in nodes)
+            node.Name = Prefixed(node.Name);
+        foreach (var names in nodes.SelectMany(node => new[] { node.Input, node.Output }))
+        {
+            for (var i = 0; i < names.Count; i++)
+                names[i] = Prefixed(names[i]);
+        }
+
+        var graphs = nodes.SelectMany(OnnxNodes.Subgraphs).Append(model.Graph).ToList();
+        foreach (var tensor in graphs.SelectMany(graph => graph.Initializer))
+            tensor.Name = Prefixed(tensor.Name);
+        foreach (
+            var value in graphs.SelectMany(graph =>
+                graph.Input.Concat(graph.Output).Concat(graph.ValueInfo)
+            )
+        )
+        {
+            value.Name = Prefixed(value.Name);
+            foreach (
+                var size in value.Type?.TensorType?.Shape?.Dim.Where(size => size.HasDimParam) ?? []
+            )
+                size.DimParam = Prefixed(size.DimParam);
+        }
+
+        var literals = model.Literals.Select(Prefixed).ToList();
+        model.Literals.Clear();
+        model.Literals.UnionWith(literals);
+
+        // An empty name marks an omitted input or output.
+        string Prefixed(string name) => name.Length == 0 ? name : prefix + name;
+    }
 }

@@ -11,10 +11,10 @@ namespace OrleansMl.Core.Graphs;
 /// </summary>
 public sealed class OnnxModel
 {
-    private readonly Func<Stream> _open;
+    private readonly List<Func<Stream>> _files;
 
-    private OnnxModel(ModelProto proto, Func<Stream> open, IEnumerable<string> literals) =>
-        (Proto, _open, Literals) = (proto, open, new HashSet<string>(literals));
+    private OnnxModel(ModelProto proto, List<Func<Stream>> files, IEnumerable<string> literals) =>
+        (Proto, _files, Literals) = (proto, files, new HashSet<string>(literals));
 
     /// <summary>The model. Read the elements of its tensors with <see cref="ReadBytes(TensorProto)"/>.</summary>
     public ModelProto Proto { get; }
@@ -42,7 +42,33 @@ public sealed class OnnxModel
     public static OnnxModel Of(ModelProto proto) => Create(proto, () => Stream.Null);
 
     /// <summary>Returns a copy that shares the tensors' elements.</summary>
-    public OnnxModel Clone() => new(Proto.Clone(), _open, Literals);
+    public OnnxModel Clone() => new(Proto.Clone(), [.. _files], Literals);
+
+    /// <summary>Puts copies of another model's nodes and constants before this model's. The names must not collide, and both files must outlive this model.</summary>
+    public void Prepend(OnnxModel other)
+    {
+        var graph = other.Graph.Clone();
+        foreach (
+            var tensor in graph.Initializer.Concat(graph.Node.SelectMany(OnnxNodes.NestedTensors))
+        )
+        {
+            if (StoredData.Of(tensor) is { } stored)
+                tensor.ExternalData[0] = (
+                    stored with
+                    {
+                        Source = stored.Source + _files.Count,
+                    }
+                ).ToEntry();
+        }
+        _files.AddRange(other._files);
+
+        graph.Node.AddRange(Graph.Node);
+        Graph.Node.Clear();
+        Graph.Node.AddRange(graph.Node);
+        Graph.Initializer.AddRange(graph.Initializer);
+        Graph.ValueInfo.AddRange(graph.ValueInfo);
+        Literals.UnionWith(other.Literals);
+    }
 
     /// <summary>Returns the metadata value of a key, or null.</summary>
     public string? FindMetadata(string key) =>
@@ -79,7 +105,7 @@ public sealed class OnnxModel
             return;
         }
 
-        using var file = _open();
+        using var file = _files[stored.Source]();
         file.Position = stored.Offset;
         if (stored.Type is not { } original)
         {
@@ -154,7 +180,9 @@ public sealed class OnnxModel
         var stored = StoredData.Of(tensor);
         var type = stored?.Type ?? tensor.Type();
         var (element, value) = (new byte[type.Size()], new float[1]);
-        using Stream source = stored is null ? new MemoryStream(ReadBytes(tensor)) : _open();
+        using Stream source = stored is null
+            ? new MemoryStream(ReadBytes(tensor))
+            : _files[stored.Source]();
         return
         [
             .. positions.Select(position =>
@@ -173,7 +201,7 @@ public sealed class OnnxModel
         if (stored.Type is not null)
             return ReadBytes(tensor);
 
-        using var file = _open();
+        using var file = _files[stored.Source]();
         var bytes = new byte[Math.Min(stored.Length, file.Length)];
         file.Position = stored.Offset;
         file.ReadExactly(bytes);
@@ -194,7 +222,7 @@ public sealed class OnnxModel
             literals.Add(tensor.Name);
         }
         graph.Node.RemoveWhere(IsLiteral);
-        return new OnnxModel(proto, open, literals);
+        return new OnnxModel(proto, [open], literals);
 
         static bool IsLiteral(NodeProto node) =>
             node is { OpType: "Constant", Output.Count: 1, Attribute: [{ T: not null }] };

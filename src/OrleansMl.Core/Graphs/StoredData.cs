@@ -8,7 +8,8 @@ namespace OrleansMl.Core.Graphs;
 /// <param name="Offset">The first byte.</param>
 /// <param name="Length">The number of bytes.</param>
 /// <param name="Type">The element type in the file, if the tensor has since been converted to FP32; otherwise null.</param>
-internal sealed record StoredData(long Offset, long Length, DataType? Type)
+/// <param name="Source">The index of the file, in a model that was merged from several.</param>
+internal sealed record StoredData(long Offset, long Length, DataType? Type, int Source = 0)
 {
     private const string Key = "orleansml.stored";
 
@@ -21,12 +22,13 @@ internal sealed record StoredData(long Offset, long Length, DataType? Type)
 
         if (
             tensor.ExternalData is [{ Key: Key } entry]
-            && entry.Value.Split(' ') is [var first, var second, var third]
+            && entry.Value.Split(' ') is [var first, var second, var third, var fourth]
             && long.TryParse(first, NumberStyles.None, null, out var offset)
             && long.TryParse(second, NumberStyles.None, null, out var length)
             && int.TryParse(third, NumberStyles.None, null, out var type)
+            && int.TryParse(fourth, NumberStyles.None, null, out var source)
         )
-            return new StoredData(offset, length, type == 0 ? null : (DataType)type);
+            return new StoredData(offset, length, type == 0 ? null : (DataType)type, source);
 
         throw new InvalidDataException($"the tensor '{tensor.Name}' is stored in another file.");
     }
@@ -36,5 +38,9 @@ internal sealed record StoredData(long Offset, long Length, DataType? Type)
 
     /// <summary>Returns the position as an entry of a tensor's <c>external_data</c>.</summary>
     public StringStringEntryProto ToEntry() =>
-        new() { Key = Key, Value = $"{Offset} {Length} {(int)(Type ?? DataType.Undefined)}" };
+        new()
+        {
+            Key = Key,
+            Value = $"{Offset} {Length} {(int)(Type ?? DataType.Undefined)} {Source}",
+        };
 }

@@ -93,6 +93,9 @@ internal sealed class ModelFamilies(string head, TableCost cost)
         [
             .. ordered
                 .OrderBy(space => space.Name != space.Family)
+                // Encoders are pretrained to make classes linearly separable, and trees do poorly on their outputs.
+                .ThenBy(space => cost.HasEmbeddings && space.Family is not Linear)
+                .ThenBy(space => cost.HasEmbeddings && space.Family is Trees or ExtraTrees)
                 .Select(space => space with { StartupTrials = 2 }),
         ];
     }

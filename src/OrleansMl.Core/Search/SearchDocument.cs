@@ -5,6 +5,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
@@ -76,6 +77,15 @@ public sealed record SearchDocument : IUsesResources
     [Text("a model family", 50)]
     [Count(0, 5)]
     public IReadOnlyList<string> ExcludeModels { get; init; } = [];
+
+    /// <summary>The frozen encoders, without a configuration.</summary>
+    [Key(
+        "Frozen pretrained encoders: one for the image-file columns, one for the free-text columns, or both. Applies only when no training configuration is given.",
+        Unset = "none"
+    )]
+    [Text(ConfigTexts.Encoder, ConfigTexts.EncoderLength, ConfigTexts.EncoderPattern)]
+    [Count(0, 2)]
+    public IReadOnlyList<string> Encoders { get; init; } = [];
 
     /// <summary>The feature views, without a configuration.</summary>
     [Key(
@@ -177,14 +187,34 @@ public sealed record SearchDocument : IUsesResources
     [Range(0, int.MaxValue)]
     public long Seed { get; init; } = 42;
 
+    /// <summary>The resolved encoders, once the search has begun.</summary>
+    internal IReadOnlyList<EncoderFile> EncoderFiles { get; init; } = [];
+
+    /// <summary>Returns the distinct references to encoders, including those among a space's choices.</summary>
+    internal IEnumerable<string> ListEncoders() =>
+        (
+            Training is { } space
+                ? SearchSubject.ConfigsOf(space).SelectMany(config => config.EncoderReferences)
+                : Encoders
+        ).Distinct();
+
+    /// <summary>Returns the document with the encoders that a search has pinned, but without their files.</summary>
+    internal SearchDocument WithEncoders(IReadOnlyList<Contracts.Training.PinnedEncoder>? pinned) =>
+        this with
+        {
+            EncoderFiles = [.. (pinned ?? []).Select(encoder => new EncoderFile(encoder, ""))],
+        };
+
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses()
     {
         var dataset = DatasetReference.Parse(SearchSubject.DatasetOf(this)).Name;
+        var encoders = ListEncoders()
+            .Select(encoder => ResourceUse.Read(ResourceKind.Model, encoder));
         if (Training is { } space)
         {
             var config = SearchSubject.ConfigOf(space);
-            return (config with { Model = Model ?? config.Model }).GetUses();
+            return (config with { Model = Model ?? config.Model }).GetUses().Concat(encoders);
         }
 
         return
@@ -194,6 +224,7 @@ public sealed record SearchDocument : IUsesResources
                 Model ?? TrainingTemplate.ModelName(dataset, Targets[0])
             ),
             ResourceUse.Read(ResourceKind.Dataset, dataset),
+            .. encoders,
             .. Features.Select(selection =>
                 ResourceUse.Read(ResourceKind.FeatureView, selection.View)
             ),

@@ -58,8 +58,18 @@ public sealed class SearchSpace
         DocumentNode root = _root;
         foreach (var (path, value) in values)
             root = DocumentWriter.Put(root, path, Value(value));
-        return new SearchSpace((MappingNode)root, Dimensions);
+        return new SearchSpace((MappingNode)root, Dimensions) { EncoderVersions = EncoderVersions };
     }
+
+    /// <summary>Returns the same space, whose configurations name exact versions of their encoders.</summary>
+    internal SearchSpace WithEncoders(IEnumerable<Contracts.Training.PinnedEncoder> encoders) =>
+        new(_root, Dimensions)
+        {
+            EncoderVersions = encoders.ToDictionary(
+                encoder => encoder.Reference,
+                encoder => $"{encoder.Version}"
+            ),
+        };
 
     /// <summary>Returns the same with an exact version in <c>start_from</c>, which it must have.</summary>
     internal SearchSpace WithStart(ModelVersionId version) =>
@@ -92,8 +102,38 @@ public sealed class SearchSpace
                 .Order(StringComparer.Ordinal)
         )
             root = DocumentWriter.Put(root, path, Value(values[path]));
-        return (MappingNode)root;
+        return (MappingNode)(EncoderVersions.Count == 0 ? root : PinEncoders(root, ""));
     }
+
+    private Dictionary<string, string> EncoderVersions { get; init; } = [];
+
+    private DocumentNode PinEncoders(DocumentNode node, string path) =>
+        node switch
+        {
+            MappingNode mapping => mapping with
+            {
+                Entries =
+                [
+                    .. mapping.Entries.Select(entry =>
+                        KeyValuePair.Create(
+                            entry.Key,
+                            PinEncoders(entry.Value, $"{path}.{entry.Key.Text}")
+                        )
+                    ),
+                ],
+            },
+            SequenceNode list => list with
+            {
+                Items = [.. list.Items.Select(item => PinEncoders(item, path))],
+            },
+            ScalarNode name
+                when path is ".input_features.encoder.model" or ".input_features.encoders" =>
+                name with
+                {
+                    Text = EncoderVersions.GetValueOrDefault(name.Text, name.Text),
+                },
+            _ => node,
+        };
 
     private static DocumentLimits Limits { get; } = new();
 

@@ -26,6 +26,10 @@ public static class SearchSubject
             throw new InvalidInputException(
                 "search: 'time', 'group', 'except' and 'features' cannot be combined with 'training'. Use the equivalent keys in the training configuration instead: 'cross_validation.time', 'cross_validation.group', 'input_features.except' and 'features'."
             );
+        if (ask is { Training: not null, Encoders.Count: > 0 })
+            throw new InvalidInputException(
+                "search: 'encoders' cannot be combined with 'training'. Name the encoders in the training configuration's 'input_features' instead."
+            );
         if (ask is { Training: not null, ExcludeModels.Count: > 0 })
             throw new InvalidInputException(
                 "search: 'exclude_models' cannot be combined with 'training', which already defines the model. Remove one of them."
@@ -66,7 +70,10 @@ public static class SearchSubject
         var model = ModelOf(ask, dataset);
         var spaces = SpacesOf(ask, dataset, model, isAnytime: isAnytime);
         // What can't be trained is said before anything waits for it.
-        var config = ConfigOf(spaces[0].Space);
+        var config = ConfigOf(spaces[0].Space) with
+        {
+            Encoders = ask.EncoderFiles,
+        };
         var plan = TrainingPlanner.Plan(config, dataset, start: start).Model;
         SearchThreshold.Check(ask, plan);
         var known = MetricNames.For(config);
@@ -79,6 +86,10 @@ public static class SearchSubject
             Dataset = dataset.Id,
             Model = model,
             IsAnytime = isAnytime,
+            Encoders =
+                ask.EncoderFiles.Count == 0
+                    ? null
+                    : [.. ask.EncoderFiles.Select(file => file.Encoder)],
             Metrics =
                 ask.Optimize.Count > 0 ? ask.Optimize
                 : config.Outputs is not [{ Type: not FeatureType.Tags }] ? [MetricNames.Loss]
@@ -130,15 +141,19 @@ public static class SearchSubject
         [
             new NamedSpace(
                 "training",
-                space.With(
-                    ConfigOf(space).CrossValidation is null
-                        ? new Dictionary<string, string>
-                        {
-                            ["model"] = model,
-                            ["cross_validation"] = SearchFolds.Write(SearchFolds.For(ask, dataset)),
-                        }
-                        : new Dictionary<string, string> { ["model"] = model }
-                ),
+                space
+                    .WithEncoders(ask.EncoderFiles.Select(file => file.Encoder))
+                    .With(
+                        ConfigOf(space).CrossValidation is null
+                            ? new Dictionary<string, string>
+                            {
+                                ["model"] = model,
+                                ["cross_validation"] = SearchFolds.Write(
+                                    SearchFolds.For(ask, dataset)
+                                ),
+                            }
+                            : new Dictionary<string, string> { ["model"] = model }
+                    ),
                 []
             ),
         ];
@@ -152,7 +167,7 @@ public static class SearchSubject
     )
     {
         ArgumentNullException.ThrowIfNull(state);
-        return TableTraits.Of(dataset, PlanOf(ask, dataset).Model);
+        return TableTraits.Of(dataset, PlanOf(ask.WithEncoders(state.Encoders), dataset).Model);
     }
 
     /// <summary>Returns a configuration of the search that is pinned to a dataset version. All its trials share these data keys.</summary>
@@ -160,6 +175,7 @@ public static class SearchSubject
         ConfigOf(SpacesOf(ask, dataset, ModelOf(ask, dataset))[0].Space) with
         {
             Dataset = DatasetReference.Parse($"{dataset.Id}"),
+            Encoders = ask.EncoderFiles,
         };
 
     /// <summary>Plans that configuration on rows that include their features.</summary>

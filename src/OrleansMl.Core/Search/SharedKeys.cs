@@ -1,3 +1,4 @@
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
@@ -5,6 +6,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Search;
 
@@ -40,7 +42,10 @@ internal sealed class SharedKeys
                 )
                 .Where(choice => choice.Type is not null),
         ];
-        Cost = TableCost.Of(dataset, Outputs, _inputs);
+        RequireImageEncoder();
+        Cost = TableCost
+            .Of(dataset, Outputs, _inputs.Where(input => EncoderOf(input) is null))
+            .WithEmbeddings(_inputs.Sum(input => EncoderOf(input)?.Width() ?? 0));
         if (isAnytime)
             Cost = Cost with { Rows = SearchFolds.CountLabeledRows(dataset, Outputs[0].Column) };
         Folds = isAnytime
@@ -108,6 +113,27 @@ internal sealed class SharedKeys
                 );
     }
 
+    private EncoderFile? EncoderOf(ColumnChoice input) =>
+        _ask.EncoderFiles.FirstOrDefault(file => file.InputType() == input.Type);
+
+    private void RequireImageEncoder()
+    {
+        var files = _dataset
+            .Schema.Where(column => column.Kind is ColumnKind.ImageFile)
+            .Select(column => column.Name);
+        if (
+            _inputs.Find(input =>
+                input.Type is FeatureType.Image
+                && files.Contains(input.Column)
+                && EncoderOf(input) is null
+            ) is
+            { } images
+        )
+            throw new InvalidInputException(
+                $"search: the image files in '{images.Column}' need a pretrained image encoder under 'encoders'. {EncoderAdvice.Import} To train the built-in CNN from scratch instead, use 'oml train'."
+            );
+    }
+
     private string WriteInputs(List<string> except)
     {
         List<string> keys = [];
@@ -115,6 +141,10 @@ internal sealed class SharedKeys
             keys.Add($"except: {Write(except)}");
         if (_inputs.Exists(input => input.Type is FeatureType.Text or FeatureType.Tags))
             keys.Add("text: true");
+        if (_ask.EncoderFiles.Count > 0)
+            keys.Add(
+                $"encoders: {Write(_ask.EncoderFiles.Select(file => $"{file.Encoder.Version}"))}"
+            );
         return keys.Count == 0 ? "all" : $"{{ {string.Join(", ", keys)} }}";
     }
 

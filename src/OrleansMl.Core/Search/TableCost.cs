@@ -64,6 +64,18 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
             Features = inputs.Sum(input => FeaturesOf(dataset, input)),
         };
 
+    /// <summary>Whether some of the columns are the outputs of frozen encoders.</summary>
+    public bool HasEmbeddings { get; private init; }
+
+    /// <summary>Adds the outputs of frozen encoders, each element of which costs as much as a numeric column.</summary>
+    public TableCost WithEmbeddings(int width) =>
+        this with
+        {
+            Columns = Columns + width,
+            Features = Features + width,
+            HasEmbeddings = width > 0,
+        };
+
     /// <summary>Rounds a budget to 12, 24, 48, … seconds, so that the second that an import takes rarely changes the trials.</summary>
     public static double NominalSeconds(TimeSpan budget) =>
         0.75 * Math.Pow(2, Math.Ceiling(Math.Log2(Math.Max(1, budget.TotalSeconds))));

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
@@ -34,11 +35,19 @@ public sealed record TrialDocument(string Config, DatasetVersionId Dataset, int 
     /// <summary>Whether a model is made, too, and measured in the engine that serves.</summary>
     public bool Measures { get; init; }
 
+    /// <summary>Returns the configuration's encoders, which the search has replaced with exact versions.</summary>
+    public IEnumerable<string> ListEncoders() =>
+        TrainingConfigParser.TryParse(Config, out var config, out _)
+            ? config.EncoderReferences
+            : [];
+
     /// <inheritdoc/>
     public IEnumerable<ResourceUse> GetUses()
     {
         yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
         if (Start is { } start)
             yield return ResourceUse.Read(ResourceKind.Model, start.Name);
+        foreach (var encoder in ListEncoders())
+            yield return ResourceUse.Read(ResourceKind.Model, encoder);
     }
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Sharing;
 
 namespace OrleansMl.Core.Training;
@@ -34,6 +35,15 @@ public sealed record AttemptInput
 
     /// <summary>The version that the training goes on from; null: it begins with nothing.</summary>
     public StartInput? Start { get; init; }
+
+    /// <summary>The pretrained encoders of the model's inputs.</summary>
+    public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
+
+    /// <summary>The folder in which a silo's workers share the outputs of frozen encoders; null disables the cache.</summary>
+    public string? EmbeddingCacheDirectory { get; init; }
+
+    /// <summary>The size limit of that folder.</summary>
+    public long EmbeddingCacheBytes { get; init; }
 
     /// <summary>Numbers of answered parts of a cross-validation after which the training pauses, with a checkpoint to go on from.</summary>
     public IReadOnlyList<int> Pauses { get; init; } = [];
@@ -72,10 +82,12 @@ public sealed record AttemptInput
     public bool UsesSmallTableDefaults { get; init; } = true;
 
     /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
-    public TrainingConfig ParseConfig() =>
+    /// <param name="open">Opens the files of <see cref="Encoders"/>.</param>
+    public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
         TrainingConfigParser.Parse(Config) with
         {
             UsesSmallTableDefaults = UsesSmallTableDefaults,
+            Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };
 
     /// <summary>Whether to run the diagnostics, if the plan allows them. They never change the model.</summary>

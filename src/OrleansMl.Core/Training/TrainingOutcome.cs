@@ -54,4 +54,7 @@ public sealed record TrainingOutcome
 
     /// <summary>The findings of the leakage and sanity checks; null if they did not run.</summary>
     public IReadOnlyList<TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>The seconds spent on the outputs of frozen encoders, before training.</summary>
+    public double EmbeddingSeconds { get; init; }
 }

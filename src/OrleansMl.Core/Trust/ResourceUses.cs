@@ -17,6 +17,8 @@ public static class ResourceUses
         yield return ResourceUse.Read(ResourceKind.Dataset, run.Dataset.Name);
         if (run.Start is { } start)
             yield return ResourceUse.Read(ResourceKind.Model, start.Version.Name);
+        foreach (var encoder in run.Encoders ?? [])
+            yield return ResourceUse.Read(ResourceKind.Model, encoder.Version.Name);
         if (run.Topic is { } topic)
             yield return ResourceUse.Read(ResourceKind.Topic, topic);
     }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
@@ -7,19 +8,19 @@ using OrleansMl.Core.Training.Architectures;
 namespace OrleansMl.Engines.Torch.Datasets;
 
 /// <summary>Keeps the first rows of a split as a caller of the served model would send them.</summary>
-internal sealed class RawInputRecorder(ModelPlan plan, int rows)
+internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? images = null)
 {
     private const long MaxGraphValues = 1 << 18;
+    private const int ImageFileRows = 2;
 
     private readonly List<MemoryStream> _data = [.. plan.Inputs.Select(_ => new MemoryStream())];
     private int _recorded;
 
-    /// <summary>Returns how many of at most <paramref name="most"/> rows to keep. A graph's rows can be large, and they are sent to every serving silo.</summary>
+    /// <summary>Returns how many of at most <paramref name="most"/> rows to keep. Image files and a graph's rows can be large, and they are sent to every serving silo.</summary>
     public static int RowsFor(ModelPlan plan, int most) =>
-        plan.Graph is null
-            ? most
-            : (int)
-                Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, most);
+        plan.Inputs.Any(input => input.Source?.Kind is ColumnKind.ImageFile) ? ImageFileRows
+        : plan.Graph is null ? most
+        : (int)Math.Clamp(MaxGraphValues / plan.Inputs.Sum(input => (long)input.Width), 2, most);
 
     /// <summary>Whether it has all the rows that it wants.</summary>
     public bool Full => _recorded >= rows;
@@ -53,8 +54,11 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
         return plan.Graph is { } graph ? GraphRequest.Of(graph, features) : features;
     }
 
-    private static byte[] Bytes(InputPlan input, ColumnBatch column, int row)
+    private byte[] Bytes(InputPlan input, ColumnBatch column, int row)
     {
+        if (input.Source?.Kind is ColumnKind.ImageFile)
+            return TensorValues.OfBytes([images!.Read(column.Texts![row]!)]);
+
         switch (input.Transform)
         {
             case ImageTransform image:
@@ -72,7 +76,7 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows)
                 return [(byte)(TableColumnWriter.RawFlag(column, row) ?? binary.Fill ? 1 : 0)];
             case CategoryTransform:
                 return TensorValues.OfTexts(CategoryText.Of(input.Source, column, row) ?? "");
-            case TextTransform or TagsTransform:
+            case TextTransform or TagsTransform or VectorTransform { Encoder: not null }:
                 return TensorValues.OfTexts(column.Texts![row] ?? "");
             case VectorTransform vector:
                 return

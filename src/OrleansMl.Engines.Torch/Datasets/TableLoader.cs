@@ -5,6 +5,7 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Engines.Torch.Datasets.Embeddings;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -25,6 +26,12 @@ internal sealed class TableLoader(
 
     /// <summary>Whether a dataset without usable training rows is loaded instead of rejected.</summary>
     public bool AllowsEmpty { get; init; }
+
+    /// <summary>The outputs of the plan's frozen encoders.</summary>
+    public FrozenEmbeddings? Embeddings { get; init; }
+
+    /// <summary>The dataset's image files.</summary>
+    public IImageFiles? Images { get; init; }
 
     /// <summary>Reads.</summary>
     /// <param name="plan">Which columns, and what becomes of them.</param>
@@ -90,7 +97,8 @@ internal sealed class TableLoader(
         var rawSplit = Math.Max(0, Array.FindLastIndex(Known(plan, dataset, rows), r => r > 0));
         var raw = new RawInputRecorder(
             plan,
-            (int)Math.Min(RawInputRecorder.RowsFor(plan, RawRows), rows[rawSplit])
+            (int)Math.Min(RawInputRecorder.RowsFor(plan, RawRows), rows[rawSplit]),
+            Images
         );
         var filler = new TableFiller(
             plan,
@@ -101,14 +109,17 @@ internal sealed class TableLoader(
             part,
             probabilities
         );
+        var position = 0L;
         for (var i = 0; i < shards.Count; i++)
         {
             filler.Version = dataset.Shards[i].SinceVersion;
-            foreach (var batch in reader.ReadShard(shards[i], dataset.Schema, columns))
+            foreach (var stored in reader.ReadShard(shards[i], dataset.Schema, columns))
             {
                 stop.ThrowIfCancellationRequested();
                 placement?.Pulse();
                 pulse?.Invoke();
+                var batch = Embeddings?.AddTo(stored, plan, position) ?? stored;
+                position += batch.Rows;
                 for (var row = 0; row < batch.Rows; row++)
                 {
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)

@@ -5,6 +5,7 @@ using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Torch.Export.Trees;
 using DataType = OrleansMl.Core.Graphs.Ir.TensorProto.Types.DataType;
 
@@ -20,7 +21,7 @@ internal static class OnnxExporter
     public const long MaxParameterBytes = 1_900_000_000;
 
     private const long IrVersion = 8;
-    private const long Opset = 17;
+    private const long Opset = EncoderGraphs.ExportOpset;
     private const long MlOpset = 2;
 
     /// <summary>From which on trees decide in double precision, and by sets of categories.</summary>
@@ -41,9 +42,14 @@ internal static class OnnxExporter
     /// <summary>Writes a model, or several whose answers are averaged.</summary>
     /// <param name="models">What they learnt; inputs and outputs are the same.</param>
     /// <param name="destination">Written once, forwards.</param>
+    /// <param name="encoderOf">Returns the graph of an input's pretrained encoder, or null if it has none.</param>
     /// <exception cref="InvalidInputException">The parameters take more than <see cref="MaxParameterBytes"/>.</exception>
     /// <exception cref="ArgumentException">A parameter is missing.</exception>
-    public static void Write(IReadOnlyList<TrainedModelParameters> models, Stream destination)
+    public static void Write(
+        IReadOnlyList<TrainedModelParameters> models,
+        Stream destination,
+        Func<InputPlan, OnnxModel?>? encoderOf = null
+    )
     {
         if (models is [{ Graph: not null } imported])
         {
@@ -106,7 +112,36 @@ internal static class OnnxExporter
             model.MetadataProps.Add(
                 new StringStringEntryProto { Key = PlanFile.Key, Value = PlanFile.Write(plan) }
             );
-        model.WriteTo(destination);
+        if (plan.Inputs.Any(input => PlanSignature.Input(input).Preprocessed))
+            WriteWithEncoders(OnnxModel.Of(model), plan, encoderOf!, destination);
+        else
+            model.WriteTo(destination);
+    }
+
+    private static void WriteWithEncoders(
+        OnnxModel model,
+        ModelPlan plan,
+        Func<InputPlan, OnnxModel?> encoderOf,
+        Stream destination
+    )
+    {
+        foreach (var input in plan.Inputs)
+        {
+            if (encoderOf(input) is { } encoder)
+                EncoderGraphs.Merge(model, encoder, input.Name);
+        }
+
+        try
+        {
+            model.Write(destination);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidInputException(
+                $"The model cannot be exported with its encoders: {error.Message}",
+                error
+            );
+        }
     }
 
     private static void WriteMean(

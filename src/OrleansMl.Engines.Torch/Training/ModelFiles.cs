@@ -5,6 +5,7 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export;
@@ -15,7 +16,7 @@ using TorchSharp;
 namespace OrleansMl.Engines.Torch.Training;
 
 /// <summary>What a finished training leaves in its folder: the ONNX model, the weights, and the golden sample to check the one against the other.</summary>
-internal sealed class ModelFiles(string folder)
+internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>? encoders = null)
 {
     /// <summary>Nearest that two classes may be for a golden label: below it rounding may choose either.</summary>
     private const float SmallestMargin = 1e-3f;
@@ -70,7 +71,11 @@ internal sealed class ModelFiles(string folder)
     )
     {
         using (var stream = File.Create(OnnxPath))
-            OnnxExporter.Write(models, stream);
+            OnnxExporter.Write(
+                models,
+                stream,
+                input => input.FindFrozenEncoder() is { } frozen ? encoders!(frozen).Read() : null
+            );
         new SafetensorsFile(
             [
                 .. models.SelectMany(

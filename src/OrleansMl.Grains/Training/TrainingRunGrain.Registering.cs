@@ -195,6 +195,7 @@ internal sealed partial class TrainingRunGrain
                 DataDecides = spec.DataDecides,
                 UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
                 Parent = spec.Start?.Version,
+                Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,
             },
             Evaluations = result.Evaluations,

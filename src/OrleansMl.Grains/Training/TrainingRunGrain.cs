@@ -132,9 +132,15 @@ internal sealed partial class TrainingRunGrain(
                 cancellationToken
             );
 
-        // The warm-start version may be deleted while the run is queued, but every attempt needs its files.
+        // The warm-start version or an encoder may be deleted while the run is queued, but every attempt needs its files.
         if (Spec.Start is { } start)
             await References.AddAsync(Owner, [start.Onnx, start.Weights], cancellationToken);
+        if (Spec.Encoders is { } encoders)
+            await References.AddAsync(
+                Owner,
+                [.. encoders.Select(encoder => encoder.Onnx).Distinct()],
+                cancellationToken
+            );
     }
 
     protected override Task ReleaseInputsAsync() =>

@@ -111,6 +111,7 @@ public static class LineageNodeIds
             inputs.Add(Of(dataset));
         if (lineage.Parent is { } parent)
             inputs.Add(Of(parent));
+        inputs.AddRange((lineage.Encoders ?? []).Select(Of));
         var operation =
             lineage.Run is not null ? "training"
             : lineage.Parent is not null ? "rounds"

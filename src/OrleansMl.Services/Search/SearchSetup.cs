@@ -6,6 +6,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
@@ -20,6 +21,7 @@ public sealed class SearchSetup(
     DataResolver resolver,
     TimeDetection detection,
     TrainingStarts starts,
+    TrainingEncoders encoders,
     IClusterUpgrade upgrade
 )
 {
@@ -55,14 +57,26 @@ public sealed class SearchSetup(
                 : SearchSubject.DatasetOf(ask),
             cancellationToken
         );
+        var pinned = await PinEncodersAsync(ask, madeOf, cancellationToken);
+        ask = ask.WithEncoders(pinned);
         var config = SearchSubject.ConfigOf(ask, source);
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         var dataset = data.AsSource();
         var time = await detection.FindAsync(ask, dataset, cancellationToken);
         var isAnytime = await upgrade.KnowsAsync(IClusterUpgrade.Since020, cancellationToken);
-        var begun = config.StartFrom is { } start
-            ? await BeginFromAsync(start.Model, madeOf, Begin, cancellationToken)
-            : Begin(from: null);
+        var begun = await encoders.UseAsync(
+            pinned,
+            files =>
+                config.StartFrom is { } start
+                    ? BeginFromAsync(
+                        start.Model,
+                        madeOf,
+                        from => Begin(from, files),
+                        cancellationToken
+                    )
+                    : Task.FromResult(Begin(from: null, files)),
+            cancellationToken
+        );
         var state = begun with
         {
             TrainingSet = data.Rows.Id == source.Id ? null : data.Rows.Id,
@@ -77,17 +91,43 @@ public sealed class SearchSetup(
         };
         return await past.BeginAsync(ask, dataset, state, cancellationToken);
 
-        SearchState Begin(ModelStart? from) =>
+        SearchState Begin(ModelStart? from, IReadOnlyList<EncoderFile> files) =>
             SearchSubject.Begin(
                 ask with
                 {
                     Time = time?.Column ?? ask.Time,
+                    EncoderFiles = files,
                 },
                 dataset,
                 slots + pool.WorkSlots.GetValueOrDefault(TrialDocument.Kind),
                 isAnytime,
                 from
             );
+    }
+
+    private async Task<IReadOnlyList<PinnedEncoder>> PinEncodersAsync(
+        SearchDocument ask,
+        IReadOnlyList<string> madeOf,
+        CancellationToken cancellationToken
+    )
+    {
+        // An alias may have moved since the search was submitted.
+        var submitted = madeOf
+            .Where(node => node.StartsWith("model/", StringComparison.Ordinal))
+            .Select(node => node["model/".Length..])
+            .ToList();
+        var references = ask.ListEncoders().ToList();
+        var pinned = await encoders.PinAsync(
+            submitted.Count < references.Count ? references : submitted.Take(references.Count),
+            cancellationToken
+        );
+        return
+        [
+            .. pinned.Zip(
+                references,
+                (encoder, reference) => encoder with { Reference = reference }
+            ),
+        ];
     }
 
     private async Task<SearchState> BeginFromAsync(
@@ -122,15 +162,20 @@ public sealed class SearchSetup(
         return false;
     }
 
-    /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables, and its start version (last).</summary>
+    /// <summary>Returns the lineage names of the search's dataset (first), its feature views and their tables, its encoders, and its start version (last).</summary>
     internal async Task<IReadOnlyList<string>> FindSourcesAsync(
         SearchDocument ask,
         CancellationToken cancellationToken
     )
     {
         var source = await FindDataAsync(SearchSubject.DatasetOf(ask), cancellationToken);
-        var config = SearchSubject.ConfigOf(ask, source);
-        var sources = await resolver.FindTrainingSourcesAsync(config, cancellationToken);
+        var pinned = await encoders.PinAsync(ask.ListEncoders(), cancellationToken);
+        var config = SearchSubject.ConfigOf(ask.WithEncoders(pinned), source);
+        List<string> sources =
+        [
+            .. await resolver.FindTrainingSourcesAsync(config, cancellationToken),
+            .. pinned.Select(encoder => LineageNodeIds.Of(encoder.Version)),
+        ];
         if (config.StartFrom is not { } from)
             return sources;
 
@@ -167,7 +212,7 @@ public sealed class SearchSetup(
                 $"Dataset version {state.TrainingSet ?? state.Dataset} was not found."
             );
         return SearchSubject.SpacesOf(
-            ask with
+            ask.WithEncoders(state.Encoders) with
             {
                 Time = state.DetectedTime ?? ask.Time,
                 Training = state.StartVersion is { } start

@@ -40,6 +40,9 @@ public sealed partial class SearchWork(
     /// <summary>How long past its budget a search waits for its first score. On a busy machine, a late model is better than none.</summary>
     private static readonly TimeSpan FirstTrialGrace = TimeSpan.FromMinutes(1);
 
+    /// <summary>The same if the first trial must embed the whole dataset, which no budget can shorten.</summary>
+    private static readonly TimeSpan EmbeddingGrace = TimeSpan.FromHours(12);
+
     /// <summary>Caps a single wait, because timers cannot exceed 49 days but a budget can.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
@@ -127,7 +130,9 @@ public sealed partial class SearchWork(
                 // Until one trial has a score, the search waits past its budget.
                 var remaining = state.Trials.Any(trial => trial.Folds > 0)
                     ? document.Budget - Elapsed() - reserved
-                    : document.Budget + FirstTrialGrace - Elapsed();
+                    : document.Budget
+                        + (state.Encoders is null ? FirstTrialGrace : EmbeddingGrace)
+                        - Elapsed();
                 var next = await TimedWait.ForAnyAsync(
                     running.Values,
                     ClampWait(remaining),

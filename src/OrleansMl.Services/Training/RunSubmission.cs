@@ -12,6 +12,7 @@ using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
@@ -29,6 +30,7 @@ namespace OrleansMl.Services.Training;
 /// <param name="grains">The grain factory.</param>
 /// <param name="derivations">Finds earlier runs with the same configuration and inputs.</param>
 /// <param name="starts">Resolves the model version named in <c>start_from</c>.</param>
+/// <param name="encoders">Resolves the pretrained encoders.</param>
 /// <param name="upgrade">Rejects features that the previous release cannot read while a cluster upgrade is in progress.</param>
 /// <param name="time">The clock, used in generated run ids.</param>
 /// <param name="resolver">Resolves the training data.</param>
@@ -39,6 +41,7 @@ public sealed class RunSubmission(
     IGrainFactory grains,
     Derivations derivations,
     TrainingStarts starts,
+    TrainingEncoders encoders,
     IClusterUpgrade upgrade,
     TimeProvider time,
     DataResolver resolver,
@@ -189,6 +192,9 @@ public sealed class RunSubmission(
             [
                 LineageNodeIds.Of(spec.Dataset),
                 .. spec.Start is { } start ? [LineageNodeIds.Of(start.Version)] : (string[])[],
+                .. (spec.Encoders ?? [])
+                    .Select(encoder => LineageNodeIds.Of(encoder.Version))
+                    .Distinct(),
             ]
         );
 
@@ -248,7 +254,7 @@ public sealed class RunSubmission(
             requireModel,
             cancellationToken
         );
-        var (data, plan, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
+        var (data, plan, _, _) = await PlanAsync(config, dataDecides: true, cancellationToken);
         if (data.Rows.Policy is not null)
         {
             var dataset = await grains
@@ -304,6 +310,8 @@ public sealed class RunSubmission(
         requireModel(config.Model);
         if (config.StartFrom is { } start)
             requireModel(start.Model.Split('@')[0]);
+        foreach (var encoder in config.EncoderReferences)
+            requireModel(encoder.Split('@')[0]);
         return config;
     }
 
@@ -312,7 +320,11 @@ public sealed class RunSubmission(
         CancellationToken cancellationToken
     )
     {
-        var dataDecides = await RequireUpgradedAsync(config, cancellationToken);
+        var dataDecides = await ModelUpgradeGate.RequireForRunAsync(
+            upgrade,
+            config,
+            cancellationToken
+        );
         config = config with
         {
             UsesSmallTableDefaults = await upgrade.KnowsAsync(
@@ -320,7 +332,7 @@ public sealed class RunSubmission(
                 cancellationToken
             ),
         };
-        var (data, plan, start) = await PlanAsync(config, dataDecides, cancellationToken);
+        var (data, plan, start, pinned) = await PlanAsync(config, dataDecides, cancellationToken);
         return (
             config.ToSpec(data.Rows.Id) with
             {
@@ -330,6 +342,7 @@ public sealed class RunSubmission(
                 ),
                 DataDecides = dataDecides,
                 Start = start,
+                Encoders = pinned.Length == 0 ? null : pinned,
                 Privacy = plan.Privacy?.Guarantee,
                 DatasetPolicy = data.Rows.Policy,
             },
@@ -337,94 +350,43 @@ public sealed class RunSubmission(
         );
     }
 
-    /// <summary>Rejects configuration keys that silos of an older release could not read during a cluster upgrade.</summary>
-    /// <returns>Whether the cluster supports inferring omitted settings from the data (<see cref="TrainingRunSpec.DataDecides"/>).</returns>
-    private async Task<bool> RequireUpgradedAsync(
-        TrainingConfig config,
-        CancellationToken cancellationToken
-    )
-    {
-        if (PromotionPolicy.Parse(config.Promotion?.When ?? []).Any(rule => rule.TestsWarnings))
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Promotion rules that test warnings",
-                cancellationToken
-            );
-
-        if (PromotionPolicy.Parse(config.Promotion?.When ?? []).Any(rule => rule.TestsReports))
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Promotion rules that test reports",
-                cancellationToken
-            );
-
-        var dataDecides = await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken);
-        if (!dataDecides && config.IsSince010)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since010,
-                "Configurations with 'input_features: all', 'type: date', 'type: newton' or 'start_from'",
-                cancellationToken
-            );
-
-        if (config.Privacy is not null)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'privacy'",
-                cancellationToken
-            );
-        if (config.HasNewSpellings)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "The keys 'optional', 'unfreeze_after', 'hash_buckets' and 'quantile'",
-                cancellationToken
-            );
-
-        if (config.StartFrom?.Fallback is not null)
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since030,
-                "Configurations with 'start_from.fallback'",
-                cancellationToken
-            );
-
-        await ModelUpgradeGate.RequireAsync(upgrade, config, cancellationToken);
-
-        if (config is { Features.Count: > 0, Rows: LearntRows.New })
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with both 'features' and 'rows: new'",
-                cancellationToken
-            );
-
-        if (config.Outputs.Any(output => output is not { Threshold: null, PositiveClass: null }))
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "Configurations with 'threshold' or 'positive_class'",
-                cancellationToken
-            );
-
-        return dataDecides;
-    }
-
-    private async Task<(TrainingData Data, TrainingPlan Plan, TrainingStart? Start)> PlanAsync(
-        TrainingConfig config,
-        bool dataDecides,
-        CancellationToken cancellationToken
-    )
+    private async Task<(
+        TrainingData Data,
+        TrainingPlan Plan,
+        TrainingStart? Start,
+        PinnedEncoder[] Encoders
+    )> PlanAsync(TrainingConfig config, bool dataDecides, CancellationToken cancellationToken)
     {
         var data = await resolver.ResolveTrainingAsync(config, cancellationToken);
         // Called only to validate: it throws if the topic or the position does not exist.
         if (config.Online is { } online && events is not null)
             await events.ResolveAsync(online.Topic, online.From, cancellationToken);
 
-        if (config.StartFrom is not { } version)
-            return (data, Plan(from: null), null);
+        var pinned = await encoders.PinWithInheritedAsync(config, cancellationToken);
+        var (start, planned) = await encoders.UseAsync(pinned, PlanWithAsync, cancellationToken);
+        var used = config.EncoderReferences.Concat(
+            planned.Model.Inputs.Select(input => input.FindFrozenEncoder()?.Version)
+        );
+        return (data, planned, start, [.. pinned.IntersectBy(used, encoder => encoder.Reference)]);
 
-        var (start, planned) = await starts.FindAsync(version.Model, Plan, cancellationToken);
-        return (data, planned, start);
+        async Task<(TrainingStart?, TrainingPlan)> PlanWithAsync(IReadOnlyList<EncoderFile> files)
+        {
+            if (config.StartFrom is not { } version)
+                return (null, Plan(from: null, files));
 
-        TrainingPlan Plan(ModelStart? from) =>
+            return await starts.FindAsync(
+                version.Model,
+                from => Plan(from, files),
+                cancellationToken
+            );
+        }
+
+        TrainingPlan Plan(ModelStart? from, IReadOnlyList<EncoderFile> files) =>
             TrainingPlanner.TryPlan(
-                config,
+                config with
+                {
+                    Encoders = files,
+                },
                 data.AsSource(),
                 out var plan,
                 out var errors,

@@ -34,6 +34,13 @@ internal sealed class WorkerOptions : ICheckedOptions
     public long? MemoryLimitBytes { get; set; }
 
     /// <summary>
+    /// Disk space in bytes for the cached outputs of frozen encoders, in the data directory's <c>embeddings</c> folder. The least recently
+    /// used embeddings are deleted first, and 0 disables the cache. Default 4 GiB, which holds about a million embeddings.
+    /// </summary>
+    [Range(0, 1L << 40)]
+    public long EmbeddingCacheBytes { get; set; } = 4L << 30;
+
+    /// <summary>
     /// Seconds allowed for a new worker to start and complete its handshake with the silo. Default 60, since the runtime loads slowly from
     /// a cold disk.
     /// </summary>

@@ -5,6 +5,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Privacy;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Silo.Training;
 
@@ -41,6 +42,10 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         var paths = new List<string>(dataset.Shards.Count);
         foreach (var shard in dataset.Shards)
             paths.Add(await FetchAsync(shard.Artifact));
+        List<EncoderFile> encoders = [];
+        foreach (var encoder in spec.Encoders ?? [])
+            encoders.Add(new EncoderFile(encoder, await FetchAsync(encoder.Onnx)));
+
         return new AttemptInput
         {
             Config = spec.Config,
@@ -67,6 +72,9 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
                     KeepsInputTypes = start.KeepsInputTypes,
                 }
                 : null,
+            Encoders = encoders,
+            EmbeddingCacheDirectory = services.Directories.Embeddings,
+            EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
             ScratchDirectory = scratch,
             Device = device,
             Threads = services.Options.Threads,

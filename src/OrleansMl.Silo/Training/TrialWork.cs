@@ -22,6 +22,7 @@ internal sealed class TrialWork(
     DeviceMonitor devices,
     IGrainFactory grains,
     TrainingStarts starts,
+    TrainingEncoders encoders,
     IInferenceEngine engine
 ) : IWork<TrialDocument, TrialResult>, IDerivedWork<TrialDocument, TrialResult>
 {
@@ -90,6 +91,7 @@ internal sealed class TrialWork(
                     Accelerator = Accelerators.OfSlot(device),
                     DataDecides = true,
                     UsesSmallTableDefaults = true,
+                    Encoders = await encoders.PinAsync(document.ListEncoders(), stop),
                     Start = document.Start is { } start
                         ? await starts.FindAsync($"{start}", stop)
                         : null,
@@ -183,7 +185,10 @@ internal sealed class TrialWork(
                     case WorkerCompleted { Outcome: var outcome }:
                         return await CreateResultAsync(work, outcome, checkpoint) with
                         {
-                            Seconds = _services.Time.GetElapsedTime(startedAt).TotalSeconds,
+                            // The search estimates later trainings from this, and they find the embeddings cached.
+                            Seconds =
+                                _services.Time.GetElapsedTime(startedAt).TotalSeconds
+                                - outcome.EmbeddingSeconds,
                         };
                     case WorkerFailed { Kind: WorkerFailureKind.DeviceError } failed:
                         throw new DeviceFailureException(failed.Message);

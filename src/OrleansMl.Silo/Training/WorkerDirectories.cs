@@ -16,6 +16,7 @@ internal sealed class WorkerDirectories : IDisposable
     {
         Scratch = Path.GetFullPath(Path.Combine(dataDirectory, "scratch"));
         Recreate(Scratch);
+        Embeddings = Path.GetFullPath(Path.Combine(dataDirectory, "embeddings"));
         var sockets = Path.GetFullPath(Path.Combine(dataDirectory, "run"));
         _temporary = Encoding.UTF8.GetByteCount(sockets) > MaxSocketDirectoryBytes;
         if (_temporary)
@@ -31,6 +32,9 @@ internal sealed class WorkerDirectories : IDisposable
 
     /// <summary>Where attempts have their folders.</summary>
     public string Scratch { get; }
+
+    /// <summary>The cache of frozen encoders' outputs. Unlike the other folders, it is kept across restarts.</summary>
+    public string Embeddings { get; }
 
     /// <summary>A new path for a socket.</summary>
     public string NextSocket() =>

@@ -121,6 +121,7 @@ internal static class AutomaticSettings
     /// <summary>Whether nothing but weighted sums stands between the inputs and the outputs, and the losses are those that Newton's method is for.</summary>
     public static bool IsLinear(TrainingConfig config) =>
         config.Combiner.Hidden.Count == 0
+        && !config.TrainsEncoders
         && config
             .Inputs.Select((input, i) => (input, i))
             .All(p =>
@@ -128,6 +129,7 @@ internal static class AutomaticSettings
                     is EncoderKind.Passthrough
                         or EncoderKind.OneHot
                         or EncoderKind.Flatten
+                        or EncoderKind.Pretrained
                 || IsOpen(config, p.i)
             )
         && config.Outputs.All(output =>
@@ -377,7 +379,8 @@ internal static class AutomaticSettings
     {
         var columns = dataset.Schema.ToDictionary(column => column.Name);
         var width = config.Inputs.Sum(input =>
-            input.Type is FeatureType.Image or FeatureType.Vector
+            config.EncoderOf(input) is { } encoder ? encoder.Width()
+            : input.Type is FeatureType.Image or FeatureType.Vector
             && columns.TryGetValue(input.Column, out var column)
                 ? column.Shape.Aggregate(1L, (product, side) => product * side)
             : input.Preprocessing is TextPreprocessing words ? TextDefaults.SolvedWidth(words)

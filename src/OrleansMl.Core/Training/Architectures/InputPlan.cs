@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -22,4 +23,7 @@ public sealed record InputPlan(
 
     /// <summary>The value that replaces a missing one when rows are scored; see <see cref="Contracts.Models.TensorSignature.ImputedValue"/>.</summary>
     public string? ImputedValue { get; init; }
+
+    /// <summary>Returns the input's frozen pretrained encoder, or null.</summary>
+    public FrozenEncoder? FindFrozenEncoder() => (Transform as VectorTransform)?.Encoder;
 }

@@ -3,6 +3,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -27,12 +28,14 @@ internal static class InputPlanner
     /// <param name="columns">The dataset's.</param>
     /// <param name="knowsMissing">Whether a missing category is a value of its own.</param>
     /// <param name="then">The same input of the network that the training goes on from, or null.</param>
+    /// <param name="encoder">The input's frozen encoder, or null.</param>
     public static InputPlan? Plan(
         InputFeatureConfig input,
         string path,
         PlannedColumns columns,
         bool knowsMissing,
-        InputPlan? then = null
+        InputPlan? then = null,
+        EncoderFile? encoder = null
     )
     {
         var column = columns.Find(input.Column, input.Type, path);
@@ -40,6 +43,10 @@ internal static class InputPlanner
             return null;
         InputTransform? transform = input.Type switch
         {
+            _ when encoder is not null => input.Type is FeatureType.Text
+            || CheckMissing(input, column)
+                ? PretrainedInputs.Plan(encoder, column)
+                : null,
             FeatureType.Category => Category(input, column, knowsMissing),
             FeatureType.Image => Image(input, column),
             FeatureType.Vector => Vector(input, column),

@@ -24,4 +24,7 @@ public sealed record ModelPlan(
 
     /// <summary>Returns whether the model is kernel ridge regression.</summary>
     public bool IsKernel() => Combiner is [KernelLayer];
+
+    /// <summary>Returns whether an input is computed by a frozen pretrained encoder.</summary>
+    public bool HasFrozenEncoders() => Inputs.Any(input => input.FindFrozenEncoder() is not null);
 }

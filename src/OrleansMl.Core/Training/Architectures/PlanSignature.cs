@@ -20,7 +20,9 @@ public static class PlanSignature
         var classes = plan.Heads.FirstOrDefault(h => h.Type == FeatureType.Category)?.Classes ?? [];
         return new ModelSignature
         {
-            RowByRow = plan.Graph?.IsRowByRow ?? false,
+            RowByRow =
+                plan.Graph?.IsRowByRow
+                ?? plan.Inputs.Any(input => input.FindFrozenEncoder() is { IsRowByRow: true }),
             Inputs =
             [
                 .. plan.Graph?.Inputs.Select(input => input.Tensor)
@@ -138,6 +140,11 @@ public static class PlanSignature
                 AllowsMissing = true,
             },
             BinaryTransform => Tensor(input.Name, "BOOL", -1, 1),
+            VectorTransform { Encoder: { } encoder } => Tensor(input.Name, "BYTES", -1, 1) with
+            {
+                Preprocessed = true,
+                AllowsMissing = encoder.AllowsMissing,
+            },
             VectorTransform vector => Tensor(input.Name, "FP32", -1, vector.Length),
             _ => throw new NotSupportedException(
                 $"{input.Transform.GetType().Name} is not supported in a model signature."

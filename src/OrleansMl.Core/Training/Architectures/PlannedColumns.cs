@@ -84,7 +84,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
                 ColumnKind.Date,
             ],
             FeatureType.Binary => [ColumnKind.Boolean, ColumnKind.Integer],
-            FeatureType.Image => [ColumnKind.Image],
+            FeatureType.Image => [ColumnKind.Image, ColumnKind.ImageFile],
             FeatureType.Vector => [ColumnKind.Vector],
             FeatureType.Date => [ColumnKind.Date],
             FeatureType.Text or FeatureType.Tags => [ColumnKind.Text],
@@ -102,6 +102,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             ColumnKind.Boolean => "booleans",
             ColumnKind.Text => "text",
             ColumnKind.Image => "images",
+            ColumnKind.ImageFile => "image files",
             ColumnKind.Vector => "vectors",
             ColumnKind.Date => "dates",
             _ => kind.ToString(),
@@ -115,7 +116,7 @@ internal sealed class PlannedColumns(DatasetManifest dataset, PlanReading readin
             ColumnKind.Boolean => "use type: binary or type: category",
             ColumnKind.Text =>
                 "use type: category, type: tags or type: text, or import it as a numeric column if it contains numbers",
-            ColumnKind.Image => "use type: image",
+            ColumnKind.Image or ColumnKind.ImageFile => "use type: image",
             ColumnKind.Date => "use type: date",
             _ => "use type: vector",
         };

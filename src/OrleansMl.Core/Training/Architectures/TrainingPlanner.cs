@@ -11,6 +11,7 @@ using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Training.Privacy;
 
 namespace OrleansMl.Core.Training.Architectures;
@@ -80,6 +81,13 @@ public static class TrainingPlanner
             : AllInputs.List(config, dataset, reading, start?.InputNames(), start?.InputTypes());
         if (start is { Graph: null })
             start = FeatureMatching.Align(start, listed);
+        (listed, var encoders) = PretrainedInputs.Assign(
+            listed,
+            config.InputFeatures.Encoders,
+            start,
+            reading
+        );
+        PretrainedInputs.Check(listed, dataset, reading);
         ProbabilisticTargets.CheckInputs(listed, dataset, reading);
         KernelPlanner.Check(listed, reading);
         StartRules.Check(listed, dataset, start, reading);
@@ -116,7 +124,7 @@ public static class TrainingPlanner
             plan = plan! with
             {
                 CrossValidation = folds,
-                Chosen = [.. inputs, .. inherited, .. texts, .. chosen, .. plan!.Chosen],
+                Chosen = [.. inputs, .. encoders, .. inherited, .. texts, .. chosen, .. plan!.Chosen],
                 Notes =
                 [
                     .. config.Privacy is null ? [] : plan.Notes,
@@ -127,6 +135,7 @@ public static class TrainingPlanner
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),
                     .. adversarial,
+                    .. PretrainedInputs.Notes(plan.Model).Except(plan.Notes),
                     .. KernelPlanner.Notes(config).Except(plan.Notes),
                     // Members look at the columns themselves.
                     .. completed.Members.Count > 0 ? plan.Notes : PlanNotes.Of(completed, columns),
@@ -158,7 +167,8 @@ public static class TrainingPlanner
                         columns,
                         knowsMissing: trees is not null
                             || config.Trainer.Optimizer.Kind is OptimizerKind.Newton,
-                        start?.Input(input.Name)
+                        start?.Input(input.Name),
+                        config.EncoderOf(input)
                     )
             )
             .Select(
@@ -269,6 +279,7 @@ public static class TrainingPlanner
                         EverySeconds = StepDefaults.SharedCheckpointSeconds(model),
                     },
             Workers = config.Workers,
+            Encoders = config.Encoders,
             Online = config.Online,
             Continuation = start is null
                 ? null

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Training.Pretrained;
+
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>FP32 N×L → float N×L: (x − Shift) / Scale, an element at a time.</summary>
@@ -8,4 +10,8 @@ public sealed record VectorTransform(
     int Length,
     IReadOnlyList<float> Shift,
     IReadOnlyList<float> Scale
-) : InputTransform;
+) : InputTransform
+{
+    /// <summary>The encoder that computes the vector; null if the column holds vectors.</summary>
+    public FrozenEncoder? Encoder { get; init; }
+}

@@ -113,6 +113,8 @@ public static class ColumnChooser
                         ? $"{train.Values.Count} distinct values; use type: category if they are codes"
                         : ""
                 );
+            case ColumnKind.ImageFile:
+                return With(FeatureType.Image, "");
             case ColumnKind.Boolean:
                 return train.Missing > 0
                     ? With(
@@ -145,7 +147,7 @@ public static class ColumnChooser
             ColumnKind.Text or ColumnKind.Boolean => train.Missing == 0
                 && !train.ValuesTruncated
                 && train.Values.Count == 1,
-            ColumnKind.Image or ColumnKind.Vector => false,
+            ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector => false,
             _ => train.Minimum is { } least && least == train.Maximum,
         };
 

@@ -9,6 +9,7 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 
@@ -175,6 +176,20 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Not null: every column that is good for an input is one, but for these and those that are predicted. The planner lists them.</summary>
     public IReadOnlyList<string>? InputsExcept => InputFeatures.Except;
 
+    /// <summary>The distinct references to pretrained encoders.</summary>
+    public IEnumerable<string> EncoderReferences =>
+        Inputs.Select(input => input.Encoder.Model).OfType<string>().Union(InputFeatures.Encoders);
+
+    /// <summary>The resolved encoders. Whoever plans the configuration sets them, and keeps their files available meanwhile.</summary>
+    public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
+
+    /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
+    public bool TrainsEncoders =>
+        Inputs.Any(input =>
+            input.Encoder.Kind is EncoderKind.Pretrained
+            && (input.Encoder.Trainable || Lora is not null)
+        );
+
     /// <summary>Whether release 0.1.0 would refuse it.</summary>
     public bool IsSince010 =>
         InputsExcept is not null
@@ -233,6 +248,15 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether a key stands in the YAML, its value the default or not.</summary>
     internal bool HasKey(string path) => Places.ContainsKey(path);
 
+    /// <summary>Returns an input's pretrained encoder; null if it has none, or if that was not resolved.</summary>
+    public EncoderFile? EncoderOf(InputFeatureConfig input) => FindEncoder(input.Encoder.Model);
+
+    /// <summary>Returns the resolved encoder that a reference or an exact version names, or null.</summary>
+    internal EncoderFile? FindEncoder(string? reference) =>
+        Encoders.FirstOrDefault(file =>
+            file.Encoder.Reference == reference || $"{file.Encoder.Version}" == reference
+        );
+
     /// <summary>Returns the accelerator to request from the pool. <c>auto</c> becomes <c>cpu</c> if no part of the model can use a GPU.</summary>
     /// <param name="isAutoSupported">False while the pool may run release 0.2.0, whose default was <c>cpu</c>.</param>
     public string ChooseAccelerator(bool isAutoSupported)
@@ -288,6 +312,8 @@ public sealed record TrainingConfig : IUsesResources
             yield return ResourceUse.Read(ResourceKind.Model, start.Model);
         if (StartFrom?.Fallback is { } fallback)
             yield return ResourceUse.Read(ResourceKind.Model, fallback);
+        foreach (var encoder in EncoderReferences)
+            yield return ResourceUse.Read(ResourceKind.Model, encoder);
         if (Online is { } online)
             yield return ResourceUse.Read(ResourceKind.Topic, online.Topic);
         if (Features.Count > 0)

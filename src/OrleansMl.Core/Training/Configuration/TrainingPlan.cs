@@ -1,6 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Configuration;
 
@@ -42,4 +43,11 @@ public sealed record TrainingPlan(string Name, ModelPlan Model, TrainerConfig Tr
 
     /// <summary>The keys that the configuration left open and the data decided; <see cref="CompletedConfiguration"/> writes them where they belong.</summary>
     public IReadOnlyList<ChosenKey> Chosen { get; init; } = [];
+
+    /// <summary>The pretrained encoders that the model's inputs may refer to.</summary>
+    public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
+
+    /// <summary>Returns the file of an input's encoder.</summary>
+    public EncoderFile FileOf(FrozenEncoder encoder) =>
+        Encoders.First(file => file.Encoder.Onnx.Hex == encoder.Hash);
 }

@@ -142,7 +142,7 @@ internal static class FeatureMatching
             DateTransform => FeatureType.Date,
             TextTransform => FeatureType.Text,
             TagsTransform => FeatureType.Tags,
-            VectorTransform => FeatureType.Vector,
+            VectorTransform vector => vector.Encoder?.Type ?? FeatureType.Vector,
             _ => FeatureType.Image,
         };
 

@@ -37,8 +37,15 @@ internal static class WarmStartTransforms
                 Values = [.. b.Values, .. a.Values.Except(b.Values)],
                 AllowsMissing = a.AllowsMissing || b.AllowsMissing,
             },
-            (VectorTransform a, VectorTransform b) when a.Length == b.Length => a with
+            (VectorTransform a, VectorTransform b)
+                when a.Length == b.Length && a.Encoder?.Hash == b.Encoder?.Hash => a with
             {
+                Encoder = b.Encoder is { AllowsMissing: true }
+                    ? a.Encoder! with
+                    {
+                        AllowsMissing = true,
+                    }
+                    : a.Encoder,
                 Shift = b.Shift,
                 Scale = b.Scale,
             },

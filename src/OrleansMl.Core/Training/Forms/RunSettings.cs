@@ -5,6 +5,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Forms;
 
@@ -45,7 +46,11 @@ public sealed record RunSettings(
         if (!TrainingConfigParser.TryParse(spec.Config, out var written, out _))
             return null;
 
-        written = written with { UsesSmallTableDefaults = spec.UsesSmallTableDefaults };
+        written = written with
+        {
+            UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
+            Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
+        };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);
         var config = completed ?? written;
         var explicitKeys = Flatten(written)
@@ -77,7 +82,7 @@ public sealed record RunSettings(
         DatasetManifest dataset,
         bool dataDecides
     ) =>
-        config is { StartFrom: null, Features.Count: 0 }
+        config is { StartFrom: null, Features.Count: 0, TrainsEncoders: false }
         && TrainingPlanner.TryPlan(config, dataset, out var plan, out _, dataDecides: dataDecides)
         && TrainingConfigParser.TryParse(
             CompletedConfiguration.Write(config, plan!),

@@ -36,7 +36,12 @@ internal sealed class CheckedData
         _freeTexts =
         [
             .. inputs
-                .Where(input => input.Transform is TextTransform or TagsTransform)
+                .Where(input =>
+                    input.Transform
+                        is TextTransform
+                            or TagsTransform
+                            or VectorTransform { Encoder.Type: FeatureType.Text }
+                )
                 .Select(input => input.Column),
         ];
         Targets =

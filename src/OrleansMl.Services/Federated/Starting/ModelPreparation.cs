@@ -49,6 +49,10 @@ internal sealed class ModelPreparation(
             spec.Model.Start
             ?? throw new InvalidInputException($"Job '{ask.Job}' has no initial model version.");
         var version = await models.FindAsync(id, cancellationToken);
+        if (version.Signature.Inputs.FirstOrDefault(input => input.Preprocessed) is { } raw)
+            throw new InvalidInputException(
+                $"The input '{raw.Name}' of {id} needs an image decoder or a pretrained encoder, which devices do not run. Start from a model whose inputs are numbers, vectors or pixels."
+            );
         if (spec.Evaluation is { Dataset: not null } central)
             await evaluation.CheckAsync(version, central, cancellationToken);
         using var weights = await files.AcquireAsync(version.Weights!.Value, cancellationToken);

@@ -39,7 +39,8 @@ internal static class AllInputs
             dataset,
             [.. except, .. config.Outputs.Select(output => output.Column)],
             config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name)),
-            config.InputFeatures.Text,
+            config.InputFeatures.Text
+                || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited
         );
         if (inheritedTypes is not null)

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How a number, flag, date, vector or text becomes features.</summary>
+/// <summary>How a number, flag, date, vector or tag list becomes features.</summary>
 public sealed record DenseEncoder : EncoderConfig
 {
     /// <inheritdoc/>

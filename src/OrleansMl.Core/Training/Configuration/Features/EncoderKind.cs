@@ -23,4 +23,7 @@ public enum EncoderKind
 
     /// <summary>All pixels as they are.</summary>
     Flatten,
+
+    /// <summary>A registered model that turns an image file or a text into an embedding.</summary>
+    Pretrained,
 }

@@ -7,7 +7,7 @@ public sealed record ImageEncoder : EncoderConfig
 {
     /// <inheritdoc/>
     [Key("The encoder type.", Name = "type")]
-    [Words("cnn", "resnet", "mlp", "flatten")]
+    [Words("cnn", "resnet", "mlp", "flatten", "pretrained")]
     public override EncoderKind Kind { get; init; } = EncoderKind.Cnn;
 
     /// <summary>Cnn: channels of each convolution.</summary>

@@ -48,7 +48,8 @@ public sealed record InputFeatureConfig
         new() { Missing = MissingValueKind.Mean };
 
     /// <summary>How it becomes features.</summary>
-    [Key(Encoding, For = "number binary vector date text tags", As = typeof(DenseEncoder))]
+    [Key(Encoding, For = "number binary vector date tags", As = typeof(DenseEncoder))]
+    [Key(Encoding, For = "text", As = typeof(TextEncoder))]
     [Key(Encoding, For = "category", As = typeof(CategoryEncoder))]
     [Key(Encoding, For = "image", As = typeof(ImageEncoder))]
     public EncoderConfig Encoder { get; init; } = new DenseEncoder();

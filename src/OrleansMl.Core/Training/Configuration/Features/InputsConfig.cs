@@ -19,4 +19,13 @@ public sealed record InputsConfig
         "If true, free-text columns become 'text' inputs, and tag lists become 'tags' inputs. A column counts as free text if its values have several words and rarely repeat. If false, free text is excluded and tag lists are treated as categories."
     )]
     public bool Text { get; init; }
+
+    /// <summary>The frozen encoders of the image-file and free-text columns.</summary>
+    [Key(
+        "Frozen pretrained encoders: one for all image-file columns, one for all free-text columns, or both.",
+        Unset = "none"
+    )]
+    [Count(0, 2)]
+    [Text(ConfigTexts.Encoder, ConfigTexts.EncoderLength, ConfigTexts.EncoderPattern)]
+    public IReadOnlyList<string> Encoders { get; init; } = [];
 }

@@ -167,17 +167,20 @@ internal static class ModelKindRules
             );
         for (var i = 0; i < config.Inputs.Count; i++)
         {
+            if (config.Inputs[i].Encoder is { Kind: EncoderKind.Pretrained, Trainable: false })
+                continue;
+
             if (config.Inputs[i].Type is FeatureType.Image)
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "type",
-                    "boosted trees do not support image inputs; remove the input, or use model_type: network."
+                    "boosted trees do not support image inputs without a frozen pretrained encoder; add one, remove the input, or use model_type: network."
                 );
             else if (config.HasKey($"input_features[{i}].encoder") && path.Length == 0)
                 reading.ReportKey(
                     $"input_features[{i}]",
                     "encoder",
-                    "boosted trees do not use encoders; remove this setting."
+                    "boosted trees do not use encoders, except frozen pretrained ones; remove this setting."
                 );
         }
         for (var i = 0; i < config.Outputs.Count; i++)

@@ -1,0 +1,164 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Serving;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
+
+/// <summary>Computes the outputs of an attempt's frozen encoders before training, and supplies them as vector columns.</summary>
+internal sealed class FrozenEmbeddings(
+    IDatasetReader reader,
+    AttemptInput job,
+    MemoryBudget budget,
+    ITrainingObserver observer,
+    TimeProvider time
+) : IDisposable
+{
+    private static readonly TrainingProgress NoSteps = new()
+    {
+        Step = 0,
+        TotalSteps = 0,
+        Epoch = 0,
+        Epochs = 0,
+    };
+
+    private readonly Dictionary<string, EmbeddedColumn> _columns = [];
+    private readonly WorkerPulse _pulse = new(budget, observer);
+
+    /// <summary>The time that <see cref="Prepare"/> took.</summary>
+    public double Seconds { get; private set; }
+
+    /// <summary>Embeds the labelled rows. Returns the plan with their scaling, or null if the silo asked for a handover.</summary>
+    public TrainingPlan? Prepare(TrainingPlan plan, IInferenceEngine? engine)
+    {
+        if (!plan.Model.HasFrozenEncoders())
+            return plan;
+
+        ArgumentNullException.ThrowIfNull(engine);
+        var startedAt = time.GetTimestamp();
+        var cache = job is { EmbeddingCacheDirectory: { } directory, EmbeddingCacheBytes: > 0 }
+            ? new EmbeddingCache(directory, job.EmbeddingCacheBytes, time)
+            : null;
+        Directory.CreateDirectory(job.ScratchDirectory);
+        List<string> notes = [.. plan.Notes];
+        foreach (var input in plan.Model.Inputs)
+        {
+            if (input.FindFrozenEncoder() is not { } encoder)
+                continue;
+
+            using var embedder = new Embedder(plan.FileOf(encoder), engine, cache, job, observer);
+            if (Embed(input, plan.Model, embedder) is not { } rows)
+                return null;
+            notes.Add(
+                $"Embeddings of '{input.Name}': {embedder.Computed:N0} computed, {rows - embedder.Computed:N0} reused."
+            );
+        }
+
+        cache?.Trim();
+        if (cache?.Error is { } error)
+            notes.Add(
+                $"The embeddings could not be cached, so the next run computes them again: {error}"
+            );
+        observer.OnProgress(NoSteps, []);
+        Seconds = time.GetElapsedTime(startedAt).TotalSeconds;
+        return Standardize(plan) with { Notes = notes };
+    }
+
+    /// <summary>Adds the embeddings to a batch whose first columns are a plan's inputs.</summary>
+    /// <param name="batch">The rows.</param>
+    /// <param name="plan">The model.</param>
+    /// <param name="firstRow">The position of the batch in the dataset.</param>
+    public DatasetBatch AddTo(DatasetBatch batch, ModelPlan plan, long firstRow) =>
+        _columns.Count == 0
+            ? batch
+            : batch with
+            {
+                Columns =
+                [
+                    .. batch.Columns.Select(
+                        (column, i) =>
+                            i < plan.Inputs.Count
+                            && _columns.TryGetValue(plan.Inputs[i].Name, out var embedded)
+                                ? column with
+                                {
+                                    Vectors = embedded.Read(firstRow, batch.Rows),
+                                }
+                                : column
+                    ),
+                ],
+            };
+
+    public void Dispose()
+    {
+        foreach (var column in _columns.Values)
+            column.Dispose();
+    }
+
+    /// <summary>Returns the number of labelled rows, or null after a request for a handover.</summary>
+    private long? Embed(InputPlan input, ModelPlan model, Embedder embedder)
+    {
+        var path = Path.Combine(job.ScratchDirectory, $"embeddings-{_columns.Count}");
+        var column = _columns[input.Name] = new EmbeddedColumn(path, embedder.Width);
+        var (done, labelled) = (0L, 0L);
+        foreach (var rows in ReadCells(input, model).Chunk(embedder.ChunkSize))
+        {
+            _pulse.Beat();
+            if (observer.HandOverRequested)
+                return null;
+
+            observer.OnProgress(
+                NoSteps with
+                {
+                    Preparation =
+                        $"embedding '{input.Name}': {done:N0} of {job.Dataset.Rows:N0} rows",
+                },
+                []
+            );
+            var embeddings = embedder.Embed(rows.Select(row => row.Cell).OfType<string>());
+            foreach (var (cell, isTrain) in rows)
+                column.Add(cell is null ? null : embeddings[cell], isTrain);
+            done += rows.Length;
+            labelled += rows.Count(row => row.Cell is not null);
+        }
+        return labelled;
+    }
+
+    /// <summary>Reads an input's cells. The cell of a row without a label is null.</summary>
+    private IEnumerable<(string? Cell, bool IsTrain)> ReadCells(InputPlan input, ModelPlan model) =>
+        from shard in job.ShardPaths
+        from batch in reader.ReadShard(
+            shard,
+            job.Dataset.Schema,
+            [input.Column, .. TableFiller.TargetColumns(model)]
+        )
+        from row in Enumerable.Range(0, batch.Rows)
+        let isUnlabelled = batch
+            .Columns.Skip(1)
+            .Any(target => TableColumnWriter.IsMissing(target, row))
+        select (isUnlabelled ? null : batch.Columns[0].Texts![row] ?? "", batch.Splits[row] == 0);
+
+    private TrainingPlan Standardize(TrainingPlan plan)
+    {
+        // Trees need no scaling, and a warm start keeps the one that its weights were trained with.
+        var inputs = plan.Model.Inputs.Select(input =>
+            plan.Model.Trees is null
+            && plan.Continuation?.Weights.Inputs.Contains(input.Name) is not true
+            && _columns.TryGetValue(input.Name, out var column)
+                ? input with
+                {
+                    Transform = column.Standardize((VectorTransform)input.Transform),
+                }
+                : input
+        );
+        return plan with
+        {
+            Model = plan.Model with { Inputs = [.. inputs] },
+            Members =
+            [
+                .. plan.Members.Select(member => member with { Plan = Standardize(member.Plan) }),
+            ],
+        };
+    }
+}
