@@ -124,7 +124,15 @@ public static class TrainingPlanner
             plan = plan! with
             {
                 CrossValidation = folds,
-                Chosen = [.. inputs, .. encoders, .. inherited, .. texts, .. chosen, .. plan!.Chosen],
+                Chosen =
+                [
+                    .. inputs,
+                    .. encoders,
+                    .. inherited,
+                    .. texts,
+                    .. chosen,
+                    .. plan!.Chosen,
+                ],
                 Notes =
                 [
                     .. config.Privacy is null ? [] : plan.Notes,
