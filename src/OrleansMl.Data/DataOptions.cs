@@ -53,7 +53,7 @@ public sealed class DataOptions : ICheckedOptions
     public int MaxColumns { get; set; } = 2_000;
 
     /// <summary>
-    /// Maximum bytes per image or vector. A file is rejected if its header declares an image or vector that is larger than the limit.
+    /// Maximum bytes per image, image file or vector. A file is rejected if its header declares an image or vector that is larger than the limit.
     /// Default 64 MiB.
     /// </summary>
     [Range(1, double.PositiveInfinity)]
@@ -78,6 +78,17 @@ public sealed class DataOptions : ICheckedOptions
     /// <summary>Maximum bytes of memory for the text in an Excel workbook (its shared strings table). Default 512 MiB.</summary>
     [Range(1, double.PositiveInfinity)]
     public long MaxWorkbookTexts { get; set; } = 512L << 20;
+
+    /// <summary>Maximum number of files in a folder or ZIP file of images. Default 1,000,000.</summary>
+    [Range(1, double.PositiveInfinity)]
+    public int MaxArchiveFiles { get; set; } = 1_000_000;
+
+    /// <summary>
+    /// Maximum factor by which a ZIP file of images may expand, if it expands to more than 64 MiB. The limit protects against decompression
+    /// bombs. Default 20.
+    /// </summary>
+    [Range(1, double.PositiveInfinity)]
+    public int MaxArchiveExpansion { get; set; } = 20;
 
     /// <summary>Number of CSV rows that are read to infer column types. Default 10,000.</summary>
     [Range(1, double.PositiveInfinity)]

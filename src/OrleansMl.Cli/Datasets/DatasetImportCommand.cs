@@ -18,6 +18,7 @@ internal static class DatasetImportCommand
             : new Command("import", "Import files as a new version.").Examples(
                 "oml dataset import fashion /usr/share/datasets/fashion-mnist/*.gz",
                 "oml dataset import churn customers.csv --column zip=text --stratify churned",
+                "oml dataset import flowers flower_photos",
                 "oml dataset import sales sales.csv --time day",
                 "oml dataset import tanks tanks.csv --decimal-mark , --date-order dmy",
                 "oml dataset import iris iris.parquet --test 0.2 --validation 0 --seed 7"
@@ -28,7 +29,7 @@ internal static class DatasetImportCommand
         );
         var files = command.Argument<string[]>(
             "FILES",
-            "The files, all in the same format: CSV, Excel (.xlsx), JSON, Parquet or IDX (optionally gzipped). IDX files named train-… form the train split, and those named t10k-… form the test split.",
+            "The files, all in the same format: CSV, Excel (.xlsx), JSON, Parquet or IDX (optionally gzipped). IDX files named train-… form the train split, and those named t10k-… form the test split. For images, pass a folder or ZIP file with one subfolder per class, alone or together with a table of image paths.",
             ArgumentArity.OneOrMore
         );
         var format = command.Option<string?>(
@@ -38,13 +39,17 @@ internal static class DatasetImportCommand
         format.AcceptOnlyFromAmong("idx", "csv", "xlsx", "json", "parquet", "exported-csv");
         var columns = command.Option<string[]>(
             "--column NAME=KIND",
-            "Override the data type that is inferred for a column, for example --column zip=text."
+            "Override the data type that is inferred for a column, for example --column zip=text. Use --column photo=image for a column of image paths."
         );
         var table = TableFlags.AddTo(command);
         var personalData = PersonalDataFlags.AddTo(command);
         var classes = command.Option<string?>(
             "--class-names A,B,…",
             "Comma-separated class names for the IDX labels 0, 1, …"
+        );
+        var skip = command.Option<bool>(
+            "--skip-bad-images",
+            "Skip unreadable or missing image files with a warning instead of failing."
         );
         var splits = append ? null : SplitOptions.AddTo(command);
         var reuse = append
@@ -74,6 +79,7 @@ internal static class DatasetImportCommand
                             ?.Split(',', StringSplitOptions.TrimEntries),
                         Splits = splits?.Invoke(session),
                         Append = append,
+                        SkipBadImages = session.Get(skip),
                         Reuse = reuse is not null && session.Get(reuse),
                         CommandId = session.Get(id),
                     }

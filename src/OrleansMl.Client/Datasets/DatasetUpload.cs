@@ -13,7 +13,7 @@ internal sealed class DatasetUpload
 {
     private readonly GatewayTransport _transport;
     private readonly GatewayCall _call;
-    private readonly (string Path, long Length)[] _files;
+    private readonly (string Name, string Path, long Length)[] _files;
     private readonly byte[] _options;
     private readonly IProgress<DatasetImportProgress>? _progress;
     private readonly long _total;
@@ -21,7 +21,7 @@ internal sealed class DatasetUpload
     public DatasetUpload(
         GatewayTransport transport,
         GatewayCall call,
-        IReadOnlyList<string> paths,
+        IReadOnlyList<(string Name, string Path)> paths,
         DatasetImportOptions options,
         IProgress<DatasetImportProgress>? progress
     )
@@ -29,7 +29,7 @@ internal sealed class DatasetUpload
         if (paths.Count == 0)
             throw new ArgumentException("an import needs at least one file.", nameof(paths));
         _transport = transport;
-        _files = [.. paths.Select(p => (p, FileContent.LengthOf(p)))];
+        _files = [.. paths.Select(p => (p.Name, p.Path, FileContent.LengthOf(p.Path)))];
         _total = _files.Sum(f => f.Length);
         _options = JsonSerializer.SerializeToUtf8Bytes(options, ContractsJson.Options);
         _progress = progress;
@@ -74,7 +74,7 @@ internal sealed class DatasetUpload
                 "options"
             },
         };
-        foreach (var (path, length) in _files)
+        foreach (var (name, path, length) in _files)
         {
             var file = new FileContent(
                 path,
@@ -85,7 +85,7 @@ internal sealed class DatasetUpload
                     _progress?.Report(new(DatasetImportStage.Uploading, sent, _total, 0));
                 }
             );
-            body.Add(file, "file", Path.GetFileName(path));
+            body.Add(file, "file", name);
         }
         return body;
     }

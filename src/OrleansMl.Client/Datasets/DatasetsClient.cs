@@ -21,7 +21,8 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="name">The name of a new or existing dataset.</param>
     /// <param name="paths">
     /// The paths of the local files to import. The name of an IDX (MNIST) file must indicate both its content (images or labels) and its
-    /// split (training or test).
+    /// split (training or test). A folder or ZIP file holds images, with one subfolder per class. If a column of a CSV or JSON table has the
+    /// type <see cref="ColumnKind.ImageFile"/>, the files that it names are uploaded too.
     /// </param>
     /// <param name="options">
     /// The import options: file format, splits, column types and append mode. If the options have no command ID, the client generates one
@@ -31,7 +32,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="cancellationToken">Cancels the import unless it was already committed.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
     /// <exception cref="OrleansMlException">A file is invalid (<c>invalid_input</c>) or too large (<c>body_too_large</c>), storage is full (<c>storage_full</c>), or the call failed for another reason.</exception>
-    public Task<DatasetManifest> ImportAsync(
+    public async Task<DatasetManifest> ImportAsync(
         string name,
         IReadOnlyList<string> paths,
         DatasetImportOptions? options = null,
@@ -40,17 +41,28 @@ public sealed class DatasetsClient : IDatasetsClient
     )
     {
         options ??= new DatasetImportOptions();
+        var hasImagePaths =
+            ImportFiles.DeclaresImages(options)
+            || (
+                options.Append
+                && paths.Any(ImagePaths.AreMentionedIn)
+                && (await GetVersionAsync(name, version: null, cancellationToken)).Schema.Any(
+                    column => column.Kind is ColumnKind.ImageFile
+                )
+            );
+        using var files = new ImportFiles();
+        await files.AddAsync(paths, hasImagePaths, cancellationToken);
         var upload = new DatasetUpload(
             _transport,
             Path(name).Add("import").Call(HttpMethod.Post),
-            paths,
+            files.Files,
             options with
             {
                 CommandId = options.CommandId ?? CommandId.New(_transport.Options.TimeProvider),
             },
             progress
         );
-        return upload.RunAsync(cancellationToken);
+        return await upload.RunAsync(cancellationToken);
     }
 
     /// <summary>Lists datasets, newest first.</summary>
@@ -106,7 +118,7 @@ public sealed class DatasetsClient : IDatasetsClient
     /// <param name="cancellationToken">Cancels the download and removes the incomplete file.</param>
     /// <returns>The file's size in bytes.</returns>
     /// <exception cref="OrleansMlException">
-    /// The split is empty, or you requested CSV for a dataset that contains vectors or images (<c>invalid_input</c>). The exception is also
+    /// The split is empty, or you requested CSV for a dataset that contains long vectors or raw pixels (<c>invalid_input</c>). The exception is also
     /// thrown if the version does not exist or the cluster does not respond.
     /// </exception>
     public Task<long> ExportAsync(

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using OrleansMl.Client.Datasets;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 
@@ -15,7 +16,7 @@ public static class DatasetImportGrainExtensions
 
     /// <summary>Imports local files.</summary>
     /// <param name="dataset">The dataset's grain, whose key is the name of a new or existing dataset.</param>
-    /// <param name="paths">The files, all in the same format.</param>
+    /// <param name="paths">The files, all in the same format, or folders of images.</param>
     /// <param name="options">The import options: file format, splits, column types and append mode. If the options have no command ID, the client generates one.</param>
     /// <param name="cancellationToken">Cancels the upload or the wait. An import that was already submitted continues on the cluster.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
@@ -31,12 +32,12 @@ public static class DatasetImportGrainExtensions
         ArgumentNullException.ThrowIfNull(paths);
 
         List<UploadedFile> files = [];
-        foreach (var path in paths)
+        using var local = new ImportFiles();
+        await local.AddAsync([.. paths], ImportFiles.DeclaresImages(options), cancellationToken);
+        foreach (var (name, path) in local.Files)
         {
             await using var content = File.OpenRead(path);
-            files.Add(
-                await UploadAsync(dataset, Path.GetFileName(path), content, cancellationToken)
-            );
+            files.Add(await UploadAsync(dataset, name, content, cancellationToken));
         }
 
         return await CompleteAsync(dataset, files, options, cancellationToken);

@@ -40,7 +40,13 @@ internal sealed class DatasetReader(DatasetRows rows, DatasetProfiler profiler) 
         );
         return (
             matches,
-            await rows.ReadAsync(version.Shards, columns, matches.Positions, cancellationToken)
+            await rows.ReadAsync(
+                version.Shards,
+                version.ImagePacks,
+                columns,
+                matches.Positions,
+                cancellationToken
+            )
         );
     }
 

@@ -80,7 +80,9 @@ internal static class TrainQuery
     private static FormModelType ReadType(string? name, DatasetManifest dataset)
     {
         if (name is null)
-            return dataset.Schema.Any(column => column.Kind is ColumnKind.Image)
+            return dataset.Schema.Any(column =>
+                column.Kind is ColumnKind.Image or ColumnKind.ImageFile
+            )
                 ? FormModelType.Network
                 : FormModelType.Trees;
 

@@ -67,4 +67,12 @@ public sealed record DatasetImportOptions
     [Id(41)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, PersonalDataAction>? PersonalColumns { get; init; }
+
+    /// <summary>
+    /// Whether to skip unreadable or missing image files with a warning instead of failing. A skipped file of a folder gets no row. In a table,
+    /// it becomes a missing value.
+    /// </summary>
+    [Id(70)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SkipBadImages { get; init; }
 }

@@ -5,7 +5,7 @@ using OrleansMl.Core.Watching;
 namespace OrleansMl.Core.Browsing;
 
 /// <summary>How a column differs between two groups of rows.</summary>
-/// <param name="Distance">The distances between the distributions; null if a group has no values.</param>
+/// <param name="Distance">The distances between the distributions; null if a group has no values, and for image files.</param>
 /// <param name="IsSignificant">Whether the frequency of some bin differs by more than sampling noise.</param>
 /// <param name="HasMissingChanged">Whether the fraction of missing values differs by more than 0.01 and by more than sampling noise.</param>
 public sealed record ColumnDrift(
@@ -52,7 +52,7 @@ public sealed record ColumnDrift(
                 earlier.Missing + earlier.Count,
                 columns
             );
-        if (before.Count == 0 || after.Count == 0)
+        if (before.Count == 0 || after.Count == 0 || profile.Column.Kind is ColumnKind.ImageFile)
             return new ColumnDrift(null, false, hasMissingChanged);
 
         var (reference, live) =

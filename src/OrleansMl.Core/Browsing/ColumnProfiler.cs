@@ -45,6 +45,7 @@ internal static class ColumnProfiler
             ColumnKind.Text when IsFreeText(groups.MaxBy(group => group.Count)!) => null,
             ColumnKind.Text or ColumnKind.Boolean => CountTexts(groups),
             ColumnKind.Image or ColumnKind.Vector => null,
+            ColumnKind.ImageFile => [],
             _ => CountFewNumbers(groups),
         };
     }
@@ -106,7 +107,11 @@ internal static class ColumnProfiler
     {
         var isWord = values.Column.Kind is ColumnKind.Text or ColumnKind.Boolean;
         int? distinct = isWord && !values.IsTruncated ? values.Categories.Count : null;
-        if (values.Count == 0 || (isWord && measure is ProfileMeasure.Category))
+        if (
+            values.Count == 0
+            || values.Column.Kind is ColumnKind.ImageFile
+            || (isWord && measure is ProfileMeasure.Category)
+        )
             return new GroupSummary(values.Count, values.Missing, [], null, null, distinct);
 
         var moments = default(Moments);

@@ -102,6 +102,7 @@ internal sealed class ColumnValues(DatasetColumn column)
             ColumnKind.Integer or ColumnKind.Date => values.Integers![row],
             ColumnKind.Boolean => values.Booleans![row] ? 1 : 0,
             ColumnKind.Text => values.Texts![row]?.Length ?? double.NaN,
+            ColumnKind.ImageFile => values.Texts![row] is null ? double.NaN : 0,
             ColumnKind.Image => Mean(values.Pixels.AsSpan(row * _width, _width)),
             _ => Mean(values.Vectors.AsSpan(row * _width, _width)),
         };

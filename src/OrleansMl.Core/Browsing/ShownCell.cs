@@ -7,13 +7,14 @@ using OrleansMl.Core.Preprocessing;
 namespace OrleansMl.Core.Browsing;
 
 /// <summary>A value of bounded size, prepared for display. A missing value has neither a text nor an image.</summary>
-/// <param name="Text">The value as a string. Long texts and vectors end with an ellipsis.</param>
-/// <param name="Image">An image as a <c>data:</c> URL, reduced to at most 128 pixels per side.</param>
+/// <param name="Text">The value as a string. Long texts and vectors end with an ellipsis. For an image file, its name.</param>
+/// <param name="Image">An image as a <c>data:</c> URL, reduced to a thumbnail.</param>
 public sealed record ShownCell(string? Text, string? Image = null)
 {
     private const int MaxCharacters = 2_000;
     private const int MaxElements = 8;
     private const int MaxSide = 128;
+    private const int MaxPhotoSide = 192;
 
     internal static ShownCell Of(DatasetColumn column, ColumnBatch values, int row) =>
         column.Kind switch
@@ -24,6 +25,12 @@ public sealed record ShownCell(string? Text, string? Image = null)
             ColumnKind.Number => new(values.Numbers![row].ToString(CultureInfo.InvariantCulture)),
             _ => new(Shorten(CategoryText.Of(column, values, row), MaxCharacters)),
         };
+
+    internal static ShownCell OfImageFile(byte[] file, string name) =>
+        new(
+            Shorten(name, MaxCharacters),
+            $"data:image/jpeg;base64,{Convert.ToBase64String(ImageDecoder.Thumbnail(file, name, MaxPhotoSide))}"
+        );
 
     /// <summary>Cuts a text that is longer than a limit, without splitting a surrogate pair, and adds an ellipsis.</summary>
     public static string? Shorten(string? text, int limit)

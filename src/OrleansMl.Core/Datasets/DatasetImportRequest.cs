@@ -33,4 +33,7 @@ public sealed record DatasetImportRequest
 
     /// <summary>What to do with personal data.</summary>
     public PersonalDataPlan PersonalData { get; init; } = new();
+
+    /// <summary>Whether unreadable or missing image files cause a warning instead of an error.</summary>
+    public bool SkipBadImages { get; init; }
 }

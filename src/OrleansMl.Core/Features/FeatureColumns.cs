@@ -12,7 +12,7 @@ public static class FeatureColumns
 
     /// <summary>Whether values of a kind can be missing, which those of a key that nobody saw are.</summary>
     public static bool Holds(ColumnKind kind) =>
-        kind is not (ColumnKind.Image or ColumnKind.Vector);
+        kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
 
     /// <summary>A column with moments.</summary>
     /// <exception cref="InvalidInputException">There is none of this name, or it holds something else.</exception>
@@ -38,10 +38,14 @@ public static class FeatureColumns
     ) =>
         Find(table, schema, name) switch
         {
-            { Kind: ColumnKind.Number or ColumnKind.Image or ColumnKind.Vector } other =>
-                throw new InvalidInputException(
-                    $"Column '{name}' of {table} holds {Describe(other.Kind)}, which cannot be used as entity keys. Keys must be strings, integers, dates or booleans."
-                ),
+            {
+                Kind: ColumnKind.Number
+                    or ColumnKind.Image
+                    or ColumnKind.ImageFile
+                    or ColumnKind.Vector
+            } other => throw new InvalidInputException(
+                $"Column '{name}' of {table} holds {Describe(other.Kind)}, which cannot be used as entity keys. Keys must be strings, integers, dates or booleans."
+            ),
             var key => key,
         };
 
@@ -94,7 +98,7 @@ public static class FeatureColumns
             ColumnKind.Text => "strings",
             ColumnKind.Boolean => "booleans",
             ColumnKind.Date => "dates",
-            ColumnKind.Image => "images",
+            ColumnKind.Image or ColumnKind.ImageFile => "images",
             _ => "vectors",
         };
 }

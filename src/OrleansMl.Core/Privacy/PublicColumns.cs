@@ -87,6 +87,8 @@ public static class PublicColumns
         {
             ColumnKind.Boolean =>
                 "a boolean column needs no declaration; remove its entry from the privacy policy.",
+            ColumnKind.ImageFile =>
+                "a column of image files needs no declaration; remove its entry from the privacy policy.",
             ColumnKind.Date when declared is not { Min: null, Values.Count: 0 } =>
                 "a date column accepts only the keys 'from' and 'to'.",
             not ColumnKind.Date when declared.From is not null =>

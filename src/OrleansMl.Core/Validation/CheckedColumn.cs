@@ -87,7 +87,8 @@ internal sealed class CheckedColumn
     public bool IsCategory => Profile.IsCategory;
 
     /// <summary>Whether single values are read from rows; images and vectors are known by their statistics alone.</summary>
-    public bool IsSingle => Column.Kind is not (ColumnKind.Image or ColumnKind.Vector);
+    public bool IsSingle =>
+        Column.Kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector);
 
     public double Least { get; } = double.NegativeInfinity;
 

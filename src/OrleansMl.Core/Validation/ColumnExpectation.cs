@@ -56,7 +56,10 @@ public sealed record ColumnExpectation
     {
         ArgumentNullException.ThrowIfNull(column);
         var kind = Documents.Declarations.Write($"{column.Kind}");
-        if ((Least ?? Most) is not null && column.Kind is ColumnKind.Text or ColumnKind.Date)
+        if (
+            (Least ?? Most) is not null
+            && column.Kind is ColumnKind.Text or ColumnKind.Date or ColumnKind.ImageFile
+        )
             return $"min and max apply to numbers, but '{column.Name}' is of kind {kind}; use a condition instead";
         if ((Unique || Values.Count > 0) && column.Shape.Count > 0)
             return $"values and unique apply to single values, but '{column.Name}' is of kind {kind}";

@@ -123,6 +123,8 @@ internal sealed class RowComparison(
         _violations.AddRange(_written.CheckColumn(index, statistics));
         if (!rows.IsCounted(index))
             CompareMissing(index, column, rows.Rows, before.CountsOf(index));
+        else if (column.Column.Kind is ColumnKind.ImageFile)
+            CompareMissing(index, column, rows.Missing[index].Count, before.CountsOf(index));
         else if (column.IsSingle)
             CompareValues(index, column, statistics);
         else if (!column.Expected.Moves)
@@ -421,6 +423,7 @@ internal sealed class RowComparison(
     // Whole numbers among numbers, and the other way round, are read alike; categories are texts whatever they look like.
     private static bool IsAlike(ColumnKind expected, ColumnKind got) =>
         expected == got
+        || (expected, got) is (ColumnKind.Image, ColumnKind.ImageFile)
         || expected is ColumnKind.Text or ColumnKind.Boolean
         || (expected, got)
             is (ColumnKind.Number or ColumnKind.Integer, ColumnKind.Number or ColumnKind.Integer);

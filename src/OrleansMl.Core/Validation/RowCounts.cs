@@ -139,6 +139,8 @@ public sealed class RowCounts
             for (var i = 0; i < _columns.Count; i++)
             {
                 values[i] = double.NaN;
+                if (_places[i] >= 0 && _columns[i].Column.Kind is ColumnKind.ImageFile)
+                    hash = Mix(hash, AddImageFile(i, batch, row));
                 if (_places[i] < 0 || !_columns[i].IsSingle)
                     continue;
                 (values[i], var own) = Add(i, batch, batch.Columns[_places[i]], row);
@@ -240,9 +242,19 @@ public sealed class RowCounts
         return (number, BitConverter.DoubleToUInt64Bits(number));
     }
 
+    // An image file has no value to count, but it can be missing and it distinguishes rows.
+    private ulong AddImageFile(int index, DatasetBatch batch, int row)
+    {
+        if (batch.Columns[_places[index]].Texts![row] is { } hash)
+            return Convert.ToUInt64(hash[..16], 16);
+        _counters[index].AddMissing();
+        Missing[index].Add(batch, row, null);
+        return 1;
+    }
+
     private static bool Fits(CheckedColumn column, DatasetColumn own) =>
         column.IsSingle
-            ? own.Kind is not (ColumnKind.Image or ColumnKind.Vector)
+            ? own.Kind is not (ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector)
                 && (column.IsCategory || IsDate(column.Column) == IsDate(own))
                 && (column.IsCategory || own.Kind is not ColumnKind.Text)
             : own.Kind == column.Column.Kind && own.Shape.SequenceEqual(column.Column.Shape);

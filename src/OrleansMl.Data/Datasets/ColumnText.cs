@@ -36,4 +36,8 @@ internal static class ColumnText
                 return values.Texts![row];
         }
     }
+
+    /// <summary>Returns the kind as which a table's column is read. An image column is first read as paths.</summary>
+    public static ColumnKind PathsAsText(ColumnKind kind) =>
+        kind is ColumnKind.Image or ColumnKind.ImageFile ? ColumnKind.Text : kind;
 }

@@ -1,8 +1,13 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Images;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Datasets.Splitting;
+using OrleansMl.Data.Datasets.Images;
 
 namespace OrleansMl.Data.Datasets;
 
@@ -14,6 +19,7 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class DatasetImporter(
     IShardSink sink,
     IDatasetResplitter resplitter,
+    ILocalArtifacts artifacts,
     IOptions<DataOptions> options
 ) : IDatasetImporter
 {
@@ -27,7 +33,8 @@ internal sealed class DatasetImporter(
         request = request with { Splits = SplitColumns.Resolve(request.Splits, request.AppendTo) };
         Check(request, limits);
         using var directory = new ImportDirectory(limits.TemporaryDirectory ?? Path.GetTempPath());
-        using var run = new ImportRun(request, limits, directory.Path, progress);
+        var known = await KnownImages.ReadAsync(request.AppendTo, artifacts, cancellationToken);
+        using var run = new ImportRun(request, limits, directory.Path, known, progress);
         var result = await ImportAsync(run, request, cancellationToken);
         if (SplitColumns.DescribeChange(request.Splits, request.AppendTo) is { } warning)
             result = result with { Reading = [.. result.Reading, warning] };
@@ -66,15 +73,7 @@ internal sealed class DatasetImporter(
         );
         try
         {
-            var shards = new List<DatasetShard>();
-            await foreach (var (path, rows) in run.Shards.ReadAllAsync(cancellationToken))
-            {
-                if (path is null)
-                    shards.Clear();
-                else
-                    shards.Add(await StoreAsync(path, rows, request, cancellationToken));
-                run.Taken();
-            }
+            var (shards, packs) = await StoreAsync(run, request.AppendTo, cancellationToken);
             var (schema, statistics, source) = await reading;
             var units = source.Units;
             return new DatasetImportResult(
@@ -85,7 +84,16 @@ internal sealed class DatasetImporter(
                 string.Join(", ", request.Files.Select(f => f.Name))
             )
             {
-                Reading = [.. source.Reading, .. Spellings.Notes(schema, statistics)],
+                Reading =
+                [
+                    .. source.Reading,
+                    .. request.PersonalData.ProtectsAny
+                        ? run.ImageNotes.Select(PersonalText.Redact)
+                        : run.ImageNotes,
+                    .. ImageNames.FindPathColumns(schema, statistics),
+                    .. Spellings.Notes(schema, statistics),
+                ],
+                ImagePacks = DatasetSchemas.HasImageFiles(schema) ? packs : null,
                 Form = source.Form,
                 Layout = source.Layout,
                 PersonalData =
@@ -102,10 +110,51 @@ internal sealed class DatasetImporter(
         }
     }
 
-    private async Task<DatasetShard> StoreAsync(
+    private async Task<(List<DatasetShard>, List<ImagePack>)> StoreAsync(
+        ImportRun run,
+        DatasetManifest? parent,
+        CancellationToken cancellationToken
+    )
+    {
+        List<DatasetShard> shards = [];
+        List<ImagePack> packs = [.. parent?.ImagePacks ?? []];
+        await foreach (var output in run.Outputs.ReadAllAsync(cancellationToken))
+        {
+            if (output is ImportOutput.Shard(var path, var rows))
+            {
+                var (id, bytes) = await StoreAsync(path, cancellationToken);
+                shards.Add(
+                    new DatasetShard
+                    {
+                        Artifact = id,
+                        Rows = rows,
+                        Bytes = bytes,
+                        SinceVersion = (parent?.Id.Version ?? 0) + 1,
+                    }
+                );
+            }
+            else if (output is ImportOutput.Pack(var files))
+            {
+                var (content, bytes) = await StoreAsync(files.ContentPath, cancellationToken);
+                var (index, _) = await StoreAsync(files.IndexPath, cancellationToken);
+                packs.Add(
+                    new ImagePack
+                    {
+                        Content = content,
+                        Index = index,
+                        Bytes = bytes,
+                    }
+                );
+            }
+            else
+                shards.Clear();
+            run.Taken();
+        }
+        return (shards, packs);
+    }
+
+    private async Task<(ArtifactId Id, long Bytes)> StoreAsync(
         string path,
-        long rows,
-        DatasetImportRequest request,
         CancellationToken cancellationToken
     )
     {
@@ -117,14 +166,7 @@ internal sealed class DatasetImporter(
             1,
             FileOptions.Asynchronous | FileOptions.SequentialScan | FileOptions.DeleteOnClose
         );
-        var stored = await sink.StoreAsync(file, cancellationToken);
-        return new DatasetShard
-        {
-            Artifact = stored.Id,
-            Rows = rows,
-            Bytes = stored.Bytes,
-            SinceVersion = (request.AppendTo?.Id.Version ?? 0) + 1,
-        };
+        return await sink.StoreAsync(file, cancellationToken);
     }
 
     private static void Check(DatasetImportRequest request, DataOptions limits)

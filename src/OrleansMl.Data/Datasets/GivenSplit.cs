@@ -25,4 +25,13 @@ internal static class GivenSplit
             : throw new InvalidInputException(
                 $"Row {row + 1}, column '{column}': expected train, validation or test, got {(value.IsEmpty ? "no value" : $"'{value}'")}."
             );
+
+    /// <summary>Returns whether all images below <c>train/</c> are training rows. Otherwise, the policy takes the missing splits from them.</summary>
+    public static bool KeepsTrainFolder(
+        DatasetImportRequest request,
+        IReadOnlyCollection<byte> folders
+    ) =>
+        request.Splits.Kind is SplitKind.Given
+        || folders.Contains(DatasetSplits.Validation)
+        || (request.AppendTo is not null && !folders.Contains(DatasetSplits.Test));
 }

@@ -4,13 +4,14 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets;
 
 /// <summary>
 /// The blocking part of one import, for a thread of its own: reads the source a batch at a time, splits and sums up its
-/// rows and writes shard files. Closed files are handed over through <see cref="Shards"/>; with too many waiting, the
+/// rows and writes shard files. Closed files are handed over through <see cref="Outputs"/>; with too many waiting, the
 /// thread waits.
 /// </summary>
 internal sealed class ImportRun : IDisposable
@@ -19,10 +20,8 @@ internal sealed class ImportRun : IDisposable
     private readonly DataOptions _options;
     private readonly string _directory;
     private readonly IProgress<DatasetImportProgress>? _progress;
-    private readonly Channel<(string? Path, long Rows)> _shards = Channel.CreateUnbounded<(
-        string?,
-        long
-    )>();
+    private readonly Channel<ImportOutput> _outputs = Channel.CreateUnbounded<ImportOutput>();
+    private readonly KnownImages _known;
     private readonly SemaphoreSlim _inFlight;
     private ShardWriter? _writer;
     private int _count;
@@ -32,18 +31,23 @@ internal sealed class ImportRun : IDisposable
         DatasetImportRequest request,
         DataOptions options,
         string directory,
+        KnownImages known,
         IProgress<DatasetImportProgress>? progress
     )
     {
         _request = request;
         _options = options;
         _directory = directory;
+        _known = known;
         _progress = progress;
         _inFlight = new SemaphoreSlim(options.MaxShardsInFlight);
     }
 
-    /// <summary>Closed shard files; whoever takes one calls <see cref="Taken"/> when it is stored. One without a path means that those before it count no more.</summary>
-    public ChannelReader<(string? Path, long Rows)> Shards => _shards.Reader;
+    /// <summary>Closed files; whoever takes one calls <see cref="Taken"/> when it is stored.</summary>
+    public ChannelReader<ImportOutput> Outputs => _outputs.Reader;
+
+    /// <summary>The notes about skipped and duplicate images; complete when <see cref="Execute"/> has returned.</summary>
+    public IReadOnlyList<string> ImageNotes { get; private set; } = [];
 
     /// <summary>A shard is stored and its file gone: the next may be handed over.</summary>
     public void Taken() => _inFlight.Release();
@@ -57,14 +61,22 @@ internal sealed class ImportRun : IDisposable
     {
         try
         {
+            using var images = new ImageCollector(
+                _directory,
+                _known.Stored,
+                _options,
+                pack => Send(new ImportOutput.Pack(pack), cancellationToken),
+                cancellationToken
+            );
+            using var sources = new ImportSources(_options, _directory, images);
             try
             {
-                return Import(isWhole: false, cancellationToken);
+                return Import(sources, images, isWhole: false, cancellationToken);
             }
             catch (ReadAgainException)
             {
                 Forget(cancellationToken);
-                return Import(isWhole: true, cancellationToken);
+                return Import(sources, images, isWhole: true, cancellationToken);
             }
         }
         catch (InvalidInputException error) when (RevealsPersonalData(error))
@@ -73,7 +85,7 @@ internal sealed class ImportRun : IDisposable
         }
         finally
         {
-            _shards.Writer.TryComplete();
+            _outputs.Writer.TryComplete();
         }
     }
 
@@ -96,11 +108,12 @@ internal sealed class ImportRun : IDisposable
         _writer?.Dispose();
         _writer = null;
         _rows = 0;
-        _inFlight.Wait(cancellationToken);
-        _shards.Writer.TryWrite((null, 0));
+        Send(new ImportOutput.Restart(), cancellationToken);
     }
 
     private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>, ProtectedSource) Import(
+        ImportSources sources,
+        ImageCollector images,
         bool isWhole,
         CancellationToken cancellationToken
     )
@@ -110,19 +123,20 @@ internal sealed class ImportRun : IDisposable
         List<PersonalColumn> flagged = [];
         if (request.PersonalData is { ForFlagged: not null } plan)
         {
-            using var screened = RowSources.Open(request, _options, isWhole);
+            using var screened = sources.Open(request, isWhole, cancellationToken);
             flagged = ProtectedSource.Screen(screened, plan, cancellationToken);
             request = request with { PersonalData = plan.WithFlagged(flagged) };
         }
 
-        using var files = RowSources.Open(request, _options, isWhole);
+        using var files = sources.Open(request, isWhole, cancellationToken);
         using var source = new ProtectedSource(files, request) { Screened = flagged };
-        var (schema, statistics) = Import(source, cancellationToken);
+        var (schema, statistics) = Import(source, images, cancellationToken);
         return (schema, statistics, source);
     }
 
     private (IReadOnlyList<DatasetColumn>, IReadOnlyList<SplitStatistics>) Import(
         ProtectedSource source,
+        ImageCollector images,
         CancellationToken cancellationToken
     )
     {
@@ -138,6 +152,7 @@ internal sealed class ImportRun : IDisposable
             .Select(c => source.Schema.TakeWhile(s => s.Name != c.Name).Count())
             .ToArray();
         var splitter = new RowSplitter(_request, source.Schema, schema, source.GivesTest);
+        var duplicates = new DuplicateImages(schema, splits, _known);
         var statistics = new DatasetStatistics(schema, _options.StatisticsLimits);
 
         foreach (var batch in source.ReadBatches(cancellationToken))
@@ -148,6 +163,7 @@ internal sealed class ImportRun : IDisposable
                 Lines = batch.Lines,
                 File = batch.File,
             };
+            duplicates.Apply(rows, areSplitsGiven: batch.GivenSplit is not null);
             statistics.Add(rows);
             Write(rows, schema, cancellationToken);
             _rows += batch.Rows;
@@ -156,6 +172,7 @@ internal sealed class ImportRun : IDisposable
             );
         }
         HandOver(cancellationToken);
+        ImageNotes = [.. images.Complete(_request.SkipBadImages), .. duplicates.Notes()];
         if (_rows == 0)
             throw new InvalidInputException(
                 $"Dataset '{_request.Name}': expected at least one row, got none in {string.Join(", ", _request.Files.Select(f => f.Name))}."
@@ -255,9 +272,14 @@ internal sealed class ImportRun : IDisposable
         if (_writer is null)
             return;
         _writer.Close();
-        _inFlight.Wait(cancellationToken);
-        _shards.Writer.TryWrite((_writer.Path, _writer.Rows));
+        Send(new ImportOutput.Shard(_writer.Path, _writer.Rows), cancellationToken);
         _writer.Dispose();
         _writer = null;
+    }
+
+    private void Send(ImportOutput output, CancellationToken cancellationToken)
+    {
+        _inFlight.Wait(cancellationToken);
+        _outputs.Writer.TryWrite(output);
     }
 }

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Export;
+using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Parquet;
 using OrleansMl.Data.Datasets.Tables;
 
@@ -13,14 +14,20 @@ internal static class RowSources
     /// <param name="request">What to import.</param>
     /// <param name="options">The limits.</param>
     /// <param name="isWhole">Whether all rows of text files are looked at before anything is decided.</param>
-    public static IRowSource Open(DatasetImportRequest request, DataOptions options, bool isWhole)
+    /// <param name="images">Receives the images that are embedded in the files; null reads them as missing values.</param>
+    public static IRowSource Open(
+        DatasetImportRequest request,
+        DataOptions options,
+        bool isWhole,
+        ImageCollector? images
+    )
     {
         var format = request.Format?.ToLowerInvariant() ?? Detect(request.Files);
         return format switch
         {
             "idx" => new IdxSource(request, options),
             "csv" or "xlsx" or "json" => new TextSource(request, options, isWhole),
-            "parquet" => new ParquetSource(request, options, isWhole),
+            "parquet" => new ParquetSource(request, options, isWhole) { Images = images },
             ExportedCsvSource.Format => new ExportedCsvSource(request, options),
             _ => throw new InvalidInputException(
                 $"Dataset '{request.Name}': expected the format idx, csv, xlsx, json or parquet, got '{request.Format}'."

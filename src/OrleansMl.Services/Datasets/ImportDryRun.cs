@@ -73,6 +73,7 @@ public sealed class ImportDryRun(
             ),
             FirstRows = await new DatasetRows(scratch, shards, sql, time).ReadAsync(
                 result.Shards,
+                result.ImagePacks,
                 result.Schema,
                 [.. Enumerable.Range(0, ShownRows).Select(row => (long)row)],
                 cancellationToken

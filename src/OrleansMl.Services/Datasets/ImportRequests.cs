@@ -41,6 +41,7 @@ internal static class ImportRequests
             ColumnKinds = import.Options.ColumnKinds ?? new Dictionary<string, ColumnKind>(),
             Table = import.Options.Table ?? new TableOptions(),
             ClassNames = import.Options.ClassNames ?? [],
+            SkipBadImages = import.Options.SkipBadImages,
             AppendTo = parent,
             PersonalData = personalData,
         };

@@ -156,17 +156,17 @@ internal sealed class SqliteRowProgram : IRowProgram
                 parameter,
                 JsonArray(column, values, row)
             ),
-            ColumnKind.Text when values.Texts![row] is { } text => raw.sqlite3_bind_text(
-                _statement,
-                parameter,
-                text
-            ),
+            ColumnKind.Text or ColumnKind.ImageFile when values.Texts![row] is { } text =>
+                raw.sqlite3_bind_text(_statement, parameter, text),
             ColumnKind.Number when !double.IsNaN(values.Numbers![row]) => raw.sqlite3_bind_double(
                 _statement,
                 parameter,
                 values.Numbers[row]
             ),
-            ColumnKind.Text or ColumnKind.Number => raw.sqlite3_bind_null(_statement, parameter),
+            ColumnKind.ImageFile or ColumnKind.Text or ColumnKind.Number => raw.sqlite3_bind_null(
+                _statement,
+                parameter
+            ),
             _ when values.Missing?[row] == true => raw.sqlite3_bind_null(_statement, parameter),
             ColumnKind.Boolean => raw.sqlite3_bind_int(
                 _statement,

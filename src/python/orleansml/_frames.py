@@ -166,6 +166,10 @@ def _is_supported(column: Any) -> bool:
         lengths = pc.unique(pc.list_value_length(column.drop_null()))
         return bool(is_numeric and len(lengths) == 1 and pc.list_flatten(column).null_count == 0)
 
+    if types.is_struct(kind):
+        # An exported image.
+        return [field.name for field in kind] == ["bytes", "path"]
+
     tests = (types.is_integer, types.is_floating, types.is_decimal, types.is_boolean, types.is_string)
     is_time = types.is_temporal(kind) and not types.is_interval(kind)
     return bool(any(test(kind) for test in tests) or types.is_large_string(kind) or is_time)

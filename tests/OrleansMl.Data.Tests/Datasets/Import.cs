@@ -42,6 +42,7 @@ internal sealed class Import : IDisposable
         return new DatasetImporter(
             new StoredShardSink(Artifacts),
             new DatasetResplitter(new StoredShardSink(Artifacts), Artifacts, options),
+            Artifacts,
             options
         );
     }
@@ -97,6 +98,7 @@ internal sealed class Import : IDisposable
             Rows = result.Statistics.Sum(s => s.Rows),
             Bytes = result.Shards.Sum(s => s.Bytes),
             Form = result.Form,
+            ImagePacks = result.ImagePacks,
         };
 
     public static byte[] Gzip(byte[] content)
@@ -123,7 +125,7 @@ internal sealed class Import : IDisposable
             ColumnKind.Number => double.IsNaN(values.Numbers![row]) ? null : values.Numbers[row],
             ColumnKind.Integer or ColumnKind.Date => values.Integers![row],
             ColumnKind.Boolean => values.Booleans![row],
-            ColumnKind.Text => values.Texts![row],
+            ColumnKind.Text or ColumnKind.ImageFile => values.Texts![row],
             ColumnKind.Image => values.Pixels.AsSpan(row * width, width).ToArray(),
             _ => values.Vectors.AsSpan(row * width, width).ToArray(),
         };

@@ -44,7 +44,13 @@ public sealed class ColumnScreen(DatasetColumn column, bool checksAllRows)
         ArgumentNullException.ThrowIfNull(values);
         var first = _rows;
         _rows += rows;
-        if (column.Kind is ColumnKind.Boolean or ColumnKind.Image or ColumnKind.Vector)
+        if (
+            column.Kind
+            is ColumnKind.Boolean
+                or ColumnKind.Image
+                or ColumnKind.ImageFile
+                or ColumnKind.Vector
+        )
             return;
 
         var step =

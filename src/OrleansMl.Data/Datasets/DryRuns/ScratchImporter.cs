@@ -21,11 +21,12 @@ internal sealed class ScratchImporter(ILocalArtifacts stored, IOptions<DataOptio
         IProgress<DatasetImportProgress>? progress,
         CancellationToken cancellationToken
     ) =>
-        new DatasetImporter(this, new DatasetResplitter(this, this, options), options).ImportAsync(
-            request,
-            progress,
-            cancellationToken
-        );
+        new DatasetImporter(
+            this,
+            new DatasetResplitter(this, this, options),
+            this,
+            options
+        ).ImportAsync(request, progress, cancellationToken);
 
     public async Task<(ArtifactId Id, long Bytes)> StoreAsync(
         FileStream shard,

@@ -4,6 +4,7 @@ using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Images;
 
 namespace OrleansMl.Data.Datasets.Export;
 
@@ -18,14 +19,20 @@ internal sealed class CsvExportWriter : IExportWriter
 
     private readonly StreamWriter _output;
     private readonly int _cells;
+    private readonly DatasetImages _images;
     private readonly IReadOnlyList<DatasetColumn> _schema;
     private readonly CsvDateFormats _dates;
     private readonly StringBuilder _line = new();
 
-    public CsvExportWriter(Stream output, IReadOnlyList<DatasetColumn> schema, CsvDateFormats dates)
+    public CsvExportWriter(
+        Stream output,
+        IReadOnlyList<DatasetColumn> schema,
+        CsvDateFormats dates,
+        DatasetImages images
+    )
     {
         _output = new StreamWriter(output, new UTF8Encoding(false), leaveOpen: true);
-        (_schema, _dates) = (schema, dates);
+        (_schema, _dates, _images) = (schema, dates, images);
 
         string[] names = [.. schema.SelectMany(NamesOf)];
         _cells = names.Length;
@@ -92,6 +99,9 @@ internal sealed class CsvExportWriter : IExportWriter
                 break;
             case ColumnKind.Text when values.Texts![row] is { } text:
                 CsvText.AppendQuoted(_line, text);
+                break;
+            case ColumnKind.ImageFile when values.Texts![row] is { } hash:
+                CsvText.AppendQuoted(_line, _images.NameOf(hash));
                 break;
             default:
                 break;

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Images;
 
 namespace OrleansMl.Data.Datasets.Export;
 
@@ -16,17 +17,24 @@ internal sealed class DatasetExporter(ILocalArtifacts artifacts) : IDatasetExpor
     )
     {
         var selection = new ExportSelection(dataset, options);
+        using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
         await using var output = new ChunkStream();
         using IExportWriter writer =
             options.Format is DatasetExportFormat.Csv
                 ? new CsvExportWriter(
                     output,
                     selection.Schema,
-                    await FindDateFormatsAsync(dataset, cancellationToken)
+                    await FindDateFormatsAsync(dataset, cancellationToken),
+                    images
                 )
-                : new ParquetExportWriter(output, selection.Schema);
+                : new ParquetExportWriter(output, selection.Schema, images);
 
-        await foreach (var batch in ReadAsync(dataset, dataset.Schema, cancellationToken))
+        var batches = ReadAsync(dataset, dataset.Schema, cancellationToken);
+        if (writer is ParquetExportWriter && images.Packs.Count > 0)
+            batches = batches.SelectMany(batch =>
+                ExportedImages.Slice(batch, dataset.Schema, images)
+            );
+        await foreach (var batch in batches)
         {
             await OffPoolAsync(
                 () =>

@@ -54,6 +54,7 @@ internal sealed class ExportSelection
         {
             var fits =
                 ColumnText.IsScalar(column.Kind)
+                || column.Kind is ColumnKind.ImageFile
                 || column
                     is { Kind: ColumnKind.Vector, Shape: [<= CsvExportWriter.MaxVectorLength] };
             if (!fits)

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Data.Datasets.Parquet;
 using ParquetSharp;
 using ParquetSharp.IO;
@@ -18,16 +19,26 @@ internal sealed class ParquetExportWriter : IExportWriter
     private readonly ParquetFileWriter _writer;
     private readonly ColumnEncoder _encoder = new();
     private readonly List<IReadOnlyList<ColumnBatch>> _pending = [];
+    private readonly DatasetImages _images;
     private int _rows;
     private long _bytes;
 
-    public ParquetExportWriter(Stream output, IReadOnlyList<DatasetColumn> schema)
+    public ParquetExportWriter(
+        Stream output,
+        IReadOnlyList<DatasetColumn> schema,
+        DatasetImages images
+    )
     {
-        _schema = schema;
+        (_schema, _images) = (schema, images);
         _output = new ManagedOutputStream(output, leaveOpen: true);
 
         using var root = new GroupNode("schema", Repetition.Required, [.. schema.Select(ToNode)]);
         using var builder = new WriterPropertiesBuilder();
+        foreach (var column in schema.Where(column => column.Kind is ColumnKind.ImageFile))
+        {
+            using var path = new ColumnPath([column.Name, "bytes"]);
+            builder.DisableDictionary(path).DisableStatistics(path);
+        }
         using var properties = builder.Compression(Compression.Snappy).Build();
         _writer = new ParquetFileWriter(_output, root, properties, ColumnMetadata.Write(schema));
     }
@@ -39,6 +50,10 @@ internal sealed class ParquetExportWriter : IExportWriter
         _bytes +=
             rows * _schema.Sum(column => (long)sizeof(long) + ShardSchema.FixedLength(column));
         _bytes += columns.Sum(column => column.Texts?.Sum(text => 2L * text?.Length) ?? 0);
+        _bytes += columns
+            .Where((_, i) => _schema[i].Kind is ColumnKind.ImageFile)
+            .SelectMany(column => column.Texts!.OfType<string>())
+            .Sum(hash => (long)_images.LengthOf(hash));
         if (_bytes >= RowGroupBytes)
             WriteRowGroup();
     }
@@ -61,6 +76,15 @@ internal sealed class ParquetExportWriter : IExportWriter
         using var group = _writer.AppendRowGroup();
         for (var i = 0; i < _schema.Count; i++)
         {
+            if (_schema[i].Kind is ColumnKind.ImageFile)
+            {
+                ExportedImages.Write(
+                    group,
+                    [.. _pending.SelectMany(columns => columns[i].Texts!)],
+                    _images
+                );
+                continue;
+            }
             using var writer = group.NextColumn();
             foreach (var values in _pending.Select(columns => columns[i]))
                 WriteColumn(writer, _schema[i], values);
@@ -94,6 +118,8 @@ internal sealed class ParquetExportWriter : IExportWriter
 
     private static Node ToNode(DatasetColumn column)
     {
+        if (column.Kind is ColumnKind.ImageFile)
+            return ExportedImages.ToNode(column.Name);
         if (column.Kind is not ColumnKind.Vector)
             return ShardSchema.ToNode(column);
 

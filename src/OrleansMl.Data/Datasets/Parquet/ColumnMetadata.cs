@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Tables.Cells;
 using ParquetSharp;
 
@@ -17,7 +18,13 @@ internal static class ColumnMetadata
             .Where(column => column.Kind is ColumnKind.Image || column.TruthWords.Count > 0)
             .Select(column => column with { Feature = null })
             .ToArray();
-        return new() { [Key] = JsonSerializer.Serialize(columns, ContractsJson.Options) };
+        Dictionary<string, string> metadata = new()
+        {
+            [Key] = JsonSerializer.Serialize(columns, ContractsJson.Options),
+        };
+        if (DatasetSchemas.HasImageFiles(schema))
+            metadata[HuggingFaceFeatures.Key] = HuggingFaceFeatures.Write(schema);
+        return metadata;
     }
 
     /// <summary>Returns the described columns that match the file's own types. Another tool may have changed the file and kept its metadata.</summary>

@@ -1,5 +1,7 @@
 using System.Text.Unicode;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Data.Datasets.Images;
 using ParquetSharp;
 
 namespace OrleansMl.Data.Datasets.Parquet;
@@ -15,6 +17,7 @@ internal sealed class ParquetBatchReader : IDisposable
     private readonly short[] _levels;
     private RowGroupReader? _group;
     private ColumnReader?[] _readers = [];
+    private ColumnReader?[] _pathReaders = [];
     private int _nextGroup;
     private long _left;
 
@@ -37,6 +40,9 @@ internal sealed class ParquetBatchReader : IDisposable
         _cells = [.. columns.Select((c, i) => new ParquetCells(c, buffer.Columns[i]))];
         _levels = new short[buffer.Capacity];
     }
+
+    /// <summary>Returns the receiver of a column's embedded images. Without one, they are read as missing values.</summary>
+    public Func<string, ImageCollector?>? ImagesOf { get; init; }
 
     public long RowsRead { get; private set; }
 
@@ -69,10 +75,19 @@ internal sealed class ParquetBatchReader : IDisposable
                 [
                     .. _columns.Select(c => c.Range is null ? _group.Column(c.Ordinal) : null),
                 ];
+                _pathReaders =
+                [
+                    .. _columns.Select(c => c.PathOrdinal is { } path ? _group.Column(path) : null),
+                ];
             }
             var rows = (int)Math.Min(_left, _buffer.Capacity);
             for (var c = 0; c < _columns.Count; c++)
-                ReadColumn(c, rows);
+            {
+                if (_columns[c].Column.Kind is ColumnKind.ImageFile)
+                    ReadImages(c, rows);
+                else
+                    ReadColumn(c, rows);
+            }
             _left -= rows;
             RowsRead += rows;
             return rows;
@@ -87,11 +102,26 @@ internal sealed class ParquetBatchReader : IDisposable
 
     private void Close()
     {
-        foreach (var reader in _readers)
+        foreach (var reader in _readers.Concat(_pathReaders))
             reader?.Dispose();
         _readers = [];
+        _pathReaders = [];
         _group?.Dispose();
         _group = null;
+    }
+
+    private void ReadImages(int index, int rows)
+    {
+        var name = _columns[index].Column.Name;
+        if (ImagesOf?.Invoke(name) is not { } images)
+            return;
+        for (var row = 0; row < rows; row++)
+            _buffer.Columns[index].Texts![row] = ParquetImages.ReadNext(
+                _readers[index]!,
+                _pathReaders[index],
+                images,
+                $"{_file.Name}, row {RowsRead + row + 1}, column '{name}'"
+            );
     }
 
     private void ReadColumn(int index, int rows)

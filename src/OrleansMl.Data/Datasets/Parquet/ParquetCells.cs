@@ -130,8 +130,12 @@ internal sealed class ParquetCells(ParquetColumn column, ColumnBatch values)
         }
         else if (values.Numbers is { } numbers)
             numbers[row] = value;
-        else
+        else if (column.ClassNames is not { } names)
             StoreText(value.ToString(CultureInfo.InvariantCulture), row);
+        else if (value >= 0 && value < names.Count)
+            StoreText(names[(int)value], row);
+        else
+            StoreOdd($"the unnamed class {value}", row);
     }
 
     // As a text it keeps every digit; as a number it is asked for.

@@ -18,10 +18,21 @@ internal sealed record ParquetColumn(
     /// <summary>The source of the values of a column that the file does not store.</summary>
     public PandasRangeIndex? Range { get; init; }
 
+    /// <summary>The number of the column with the file names of embedded images, if there is one.</summary>
+    public int? PathOrdinal { get; init; }
+
+    /// <summary>The names that replace the integers when the column is read as text.</summary>
+    public IReadOnlyList<string>? ClassNames { get; init; }
+
     /// <summary>The same column as another kind; null where its values are none of that.</summary>
     public ParquetColumn? As(ColumnKind kind)
     {
         var found = Column.Kind;
+        if (
+            found is ColumnKind.Text or ColumnKind.ImageFile
+            && kind is ColumnKind.Image or ColumnKind.ImageFile
+        )
+            return this;
         var fits =
             found == kind
             || Type.IsEmpty && ColumnText.IsScalar(kind)

@@ -76,6 +76,7 @@ internal sealed class ParquetFile : IDisposable
                 $"{Name}: expected at most {_options.MaxColumns} columns (Data:{nameof(DataOptions.MaxColumns)}), got {columns.Count}."
             );
         var found = new List<ParquetColumn>();
+        var features = new HuggingFaceFeatures(Reader.FileMetaData.KeyValueMetadata);
         var described = ColumnMetadata.Read(Reader.FileMetaData, _options);
         foreach (var column in columns)
         {
@@ -86,6 +87,11 @@ internal sealed class ParquetFile : IDisposable
             )
             {
                 found.Add(known);
+                continue;
+            }
+            if (ParquetImages.Find(Reader, parts, features) is { } images)
+            {
+                found.Add(images);
                 continue;
             }
             if (parts.Count(p => p.Path.Length == 1) > 1)
@@ -99,8 +105,24 @@ internal sealed class ParquetFile : IDisposable
             if (reason is not null)
                 _leftOut[column.Key] = reason;
         }
-        return found;
+        return WithClassNames(found, features);
     }
+
+    // Files without images keep their integer labels, which existing datasets and models expect.
+    private static List<ParquetColumn> WithClassNames(
+        List<ParquetColumn> columns,
+        HuggingFaceFeatures features
+    ) =>
+        columns.Exists(column => column.Column.Kind is ColumnKind.ImageFile)
+            ? columns.ConvertAll(column =>
+                column.Column.Kind is ColumnKind.Integer
+                    ? column with
+                    {
+                        ClassNames = features.FindClassNames(column.Column.Name),
+                    }
+                    : column
+            )
+            : columns;
 
     private List<ParquetColumn> WithMetadata(string path, List<ParquetColumn> columns)
     {

@@ -75,7 +75,10 @@ internal sealed class ParquetPlan
                     ?? throw new InvalidInputException(
                         $"{file.Name}: column '{s.Name}' is missing, but is present in {_request.Files[0].Name}. All files must have the same columns."
                     );
-                return Fit(column, s.Kind) is { } fits && fits.Column.Shape.SequenceEqual(s.Shape)
+                return
+                    Fit(column, s.Kind) is { } fits
+                    && fits.Column.Kind == s.Kind
+                    && fits.Column.Shape.SequenceEqual(s.Shape)
                     ? fits
                     : throw new InvalidInputException(
                         $"{file.Name}: column '{s.Name}' has the type {DatasetSchemas.Describe(column.Column)}. The column must have the type {DatasetSchemas.Describe(s)}, as it does in the first file, {_request.Files[0].Name}."
@@ -98,9 +101,17 @@ internal sealed class ParquetPlan
             LeaveOut(file, name, "it contains the row numbers stored by pandas");
             return;
         }
-        if (column.Range is not null && _request.AppendTo is not null && !IsNeeded(name))
+        if (
+            (column.Range is not null || column.Column.Kind is ColumnKind.ImageFile)
+            && _request.AppendTo is not null
+            && !IsNeeded(name)
+        )
         {
-            LeaveOut(file, name, "it is a pandas index, and the dataset has no such column");
+            LeaveOut(
+                file,
+                name,
+                $"it {(column.Range is null ? "holds images" : "is a pandas index")}, and the dataset has no such column"
+            );
             return;
         }
         if (_request.PersonalData.Protects(name))
@@ -113,6 +124,11 @@ internal sealed class ParquetPlan
                 );
         else if (KnownKind(name) is { } known)
             column = column.As(known) ?? column;
+        else if (column.ClassNames is not null)
+        {
+            column = column.As(ColumnKind.Text)!;
+            _becameText.TryAdd(name, "the file's metadata names its classes");
+        }
         if (column.Type.Coding is ParquetCoding.Duration)
             _durations.Add(ArrowDurations.Describe(column));
         // In one file a column may be empty, or lack the decimals that it has in another.

@@ -1,5 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets.Parquet;
@@ -15,6 +17,7 @@ internal sealed class ParquetSource : IRowSource
     private readonly byte?[] _splits;
     private readonly long[] _lengths;
     private readonly ParquetPlan _plan;
+    private readonly PersonalDataPlan _personalData;
     private readonly Dictionary<string, (long Values, string First)> _odd = [];
 
     /// <summary>Looks at the files.</summary>
@@ -25,6 +28,7 @@ internal sealed class ParquetSource : IRowSource
     {
         _files = request.Files;
         _options = options;
+        _personalData = request.PersonalData;
         _splits = [.. _files.Select(f => GivenSplit.OfFile(f.Name, request.Splits))];
         _lengths = [.. _files.Select(f => new FileInfo(f.Path).Length)];
         _plan = new ParquetPlan(request, options, isWhole);
@@ -47,6 +51,9 @@ internal sealed class ParquetSource : IRowSource
             ),
         ];
 
+    /// <summary>Receives the embedded images, except those of dropped columns.</summary>
+    public ImageCollector? Images { get; init; }
+
     private bool IsWhole { get; }
 
     public IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken)
@@ -56,7 +63,10 @@ internal sealed class ParquetSource : IRowSource
         {
             var bytesBefore = _lengths.Take(f).Sum();
             using var file = new ParquetFile(_files[f], _options);
-            using var reader = new ParquetBatchReader(file, _plan.Match(file), buffer, _options);
+            using var reader = new ParquetBatchReader(file, _plan.Match(file), buffer, _options)
+            {
+                ImagesOf = column => _personalData.Protects(column) ? null : Images,
+            };
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();

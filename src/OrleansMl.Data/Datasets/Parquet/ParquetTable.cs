@@ -29,7 +29,9 @@ internal sealed class ParquetTable : IForeignTable
         _plan.Notes.Concat(
             _plan
                 .Schema.Where(c => !IsScalar(c))
-                .Select(c => $"'{c.Name}' was skipped: it contains lists of numbers")
+                .Select(c =>
+                    $"'{c.Name}' was skipped: it contains {(c.Kind is ColumnKind.ImageFile ? "images, which are only read when the file is imported as a dataset" : "lists of numbers")}"
+                )
         );
 
     public RecordText Read()

@@ -149,7 +149,7 @@ internal sealed class OpenTable : ITable
     {
         if (column.Kind is not { } kind)
             return null;
-        if (kind is ColumnKind.Image or ColumnKind.Vector)
+        if (kind is ColumnKind.Image or ColumnKind.ImageFile or ColumnKind.Vector)
             throw new InvalidInputException(
                 $"{file}, column '{column.Name}': kind {kind} is not supported for text files."
             );

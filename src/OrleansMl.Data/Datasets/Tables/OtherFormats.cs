@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Data.Datasets.Tables;
 
@@ -8,6 +9,8 @@ internal static class OtherFormats
     private const string SaveAsCsv =
         "open it in the program that created it and save the table as CSV";
 
+    private const string ImportFolder = "to create a dataset of images, import their folder";
+
     private static readonly (byte[] First, string What, string Remedy)[] Known =
     [
         ([.. "%PDF"u8], "a PDF document", "import its source table as CSV"),
@@ -16,8 +19,8 @@ internal static class OtherFormats
         ([.. "ORC"u8], "an ORC file", "save it as Parquet or CSV"),
         ([.. "Obj\u0001"u8], "an Avro file", "save it as Parquet or CSV"),
         ([0x89, .. "HDF"u8], "an HDF5 file", "save its table as Parquet or CSV"),
-        ([0x89, .. "PNG"u8], "a PNG image", "import a table instead"),
-        ([0xFF, 0xD8, 0xFF], "a JPEG image", "import a table instead"),
+        ([0x89, .. "PNG"u8], "a PNG image", ImportFolder),
+        ([0xFF, 0xD8, 0xFF], "a JPEG image", ImportFolder),
         ([.. "GIF8"u8], "a GIF image", "import a table instead"),
         ([.. "$FL"u8], "an SPSS file", SaveAsCsv),
         ([.. "RDX"u8], "an R data file", "save it with write.csv"),
@@ -40,6 +43,13 @@ internal static class OtherFormats
         foreach (var (start, what, remedy) in Known)
             if (first.StartsWith(start))
                 return (what, remedy);
+        if (ImageFormats.Detect(first) is "webp")
+            return ("a WebP image", ImportFolder);
+        if (ImageFormats.DetectUnsupported(first) is ("HEIC" or "AVIF") and var format)
+            return (
+                $"an image in the {format} format",
+                "convert the images to JPEG, PNG or WebP, and import their folder"
+            );
         var text = Text(first);
         return text.StartsWith('<') && IsMarkup(text)
             ? ("an HTML or XML document", "save its table as CSV")

@@ -215,11 +215,16 @@ internal sealed class TextSource : IRowSource
                 IsProtected = true,
             };
         if (_request.ColumnKinds.TryGetValue(name, out var asked))
-            return _table.Decisions.Decide(name, column, asked);
+            return _table.Decisions.Decide(name, column, ColumnText.PathsAsText(asked));
         var known = _request.AppendTo?.Schema.FirstOrDefault(c =>
             c.Name == name && c.Kind is not (ColumnKind.Image or ColumnKind.Vector)
         );
-        var reading = _table.Decisions.Decide(name, column, known?.Kind, mayWiden: true);
+        var reading = _table.Decisions.Decide(
+            name,
+            column,
+            known is null ? null : ColumnText.PathsAsText(known.Kind),
+            mayWiden: true
+        );
         var facts = _table.FactsOf(column);
         var isEmpty = facts.Values + facts.Words == 0;
         var countsRows = column == 0 && reading.Kind == ColumnKind.Integer && facts.CountsUp;
@@ -279,9 +284,9 @@ internal sealed class TextSource : IRowSource
                 throw new InvalidInputException(
                     $"{_request.Files[0].Name}: a type was specified for column '{name}', which was not found. Available columns: {string.Join(", ", _table.Names.Select(n => $"'{n}'"))}."
                 );
-            if (kind is ColumnKind.Image or ColumnKind.Vector)
+            if (kind is ColumnKind.Vector)
                 throw new InvalidInputException(
-                    $"Column '{name}': expected the kind Number, Integer, Boolean, Date or Text for a text file, got {kind}. Import images from IDX and vectors from Parquet."
+                    $"Column '{name}': expected the kind Number, Integer, Boolean, Date, Text or Image for a text file, got {kind}. Import vectors from Parquet."
                 );
         }
     }

@@ -19,6 +19,12 @@ internal static class OfficeFiles
                 && n.EndsWith(".xml", StringComparison.OrdinalIgnoreCase)
             );
 
+    /// <summary>Returns whether an entry shows that its archive is an office document.</summary>
+    public static bool IsDocumentPart(string name) =>
+        name is "[Content_Types].xml" or "mimetype" or "word/document.xml"
+        || name.StartsWith("xl/workbook", StringComparison.OrdinalIgnoreCase)
+        || name.EndsWith(".iwa", StringComparison.Ordinal);
+
     /// <summary>What another document is, and what to do with it; null of what is none.</summary>
     public static (string What, string Remedy)? Find(
         DatasetSourceFile file,

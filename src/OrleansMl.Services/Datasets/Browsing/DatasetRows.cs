@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Datasets.Images;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Browsing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Features;
 
 namespace OrleansMl.Services.Datasets.Browsing;
@@ -93,6 +95,7 @@ public sealed class DatasetRows(
     /// <summary>Reads some columns of the rows at these positions, which must be in ascending order.</summary>
     public async Task<IReadOnlyList<ShownRow>> ReadAsync(
         IReadOnlyList<DatasetShard> shards,
+        IReadOnlyList<ImagePack>? packs,
         IReadOnlyList<DatasetColumn> columns,
         IReadOnlyList<long> positions,
         CancellationToken cancellationToken
@@ -113,6 +116,8 @@ public sealed class DatasetRows(
                     cancellationToken
                 );
         }
+        if (DatasetSchemas.HasImageFiles(columns))
+            await AddThumbnailsAsync(rows, columns, packs, cancellationToken);
         return rows;
 
         void Read(string path, long start, Queue<long> wanted)
@@ -151,5 +156,40 @@ public sealed class DatasetRows(
                     ),
                 ]
             );
+    }
+
+    // Until now, the cells of image files hold hashes.
+    private async Task AddThumbnailsAsync(
+        List<ShownRow> rows,
+        IReadOnlyList<DatasetColumn> columns,
+        IReadOnlyList<ImagePack>? packs,
+        CancellationToken cancellationToken
+    )
+    {
+        using var images = await DatasetImages.OpenAsync(
+            artifacts,
+            packs,
+            rows.SelectMany(row => row.Cells.Select(HashOf)),
+            cancellationToken
+        );
+        await ShardScan.OffPoolAsync(
+            () =>
+            {
+                for (var i = 0; i < rows.Count; i++)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    rows[i] = rows[i] with { Cells = [.. rows[i].Cells.Select(Show)] };
+                }
+            },
+            cancellationToken
+        );
+
+        string? HashOf(ShownCell cell, int column) =>
+            columns[column].Kind is ColumnKind.ImageFile ? cell.Text : null;
+
+        ShownCell Show(ShownCell cell, int column) =>
+            HashOf(cell, column) is { } hash
+                ? ShownCell.OfImageFile(images.Read(hash), images.NameOf(hash))
+                : cell;
     }
 }

@@ -41,6 +41,7 @@ internal sealed class LabelingWorkspace(ResolvedLabeling resolved, RowIndex inde
         column.Kind switch
         {
             ColumnKind.Image => column.Shape.Aggregate(1L, (size, side) => size * side),
+            ColumnKind.ImageFile => LabelingImages.ShownBytes,
             ColumnKind.Vector => 4L * column.Shape[0],
             _ => 16,
         };

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Labeling.Manual;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Labeling.Active;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Services.Scoring;
@@ -9,7 +11,7 @@ using OrleansMl.Services.Scoring;
 namespace OrleansMl.Services.Labeling.Manual;
 
 /// <summary>Reads a labeling's rows, for people and for the learner.</summary>
-internal sealed class WorkspaceRows(PositionReader reader)
+internal sealed class WorkspaceRows(PositionReader reader, ILocalArtifacts artifacts)
 {
     private const int MaxShownText = 10_000;
     private const long MaxQueueBytes = 4L << 20;
@@ -20,7 +22,11 @@ internal sealed class WorkspaceRows(PositionReader reader)
 
     /// <summary>Returns how many rows a sample can hold.</summary>
     public static int SampleLimit(LabelingWorkspace workspace) =>
-        Math.Clamp(workspace.RowsWithin(MaxSampleBytes), LabelQueue.MaxRows, MaxSampleRows);
+        Math.Clamp(
+            Math.Min(workspace.RowsWithin(MaxSampleBytes), DecodableRows(workspace.Dataset)),
+            LabelQueue.MaxRows,
+            MaxSampleRows
+        );
 
     /// <summary>Validates the number of rows requested, and lowers it for large images.</summary>
     public static int QueueLimit(LabelingWorkspace workspace, int count) =>
@@ -53,8 +59,26 @@ internal sealed class WorkspaceRows(PositionReader reader)
             MaxSampleText,
             cancellationToken
         );
+        using var images = await OpenImagesAsync(workspace, inputs, rows, cancellationToken);
         return await ScoringCalls.OffPoolAsync(
-            () => new FeatureSample(sorted, RowFeaturizer.Build(inputs, rows.Columns, rows.Rows)),
+            () =>
+            {
+                var decoded = inputs
+                    .Zip(
+                        rows.Columns,
+                        (column, values) =>
+                            LabelingImages.ToPixels(column, values, images, cancellationToken)
+                    )
+                    .ToList();
+                return new FeatureSample(
+                    sorted,
+                    RowFeaturizer.Build(
+                        decoded.ConvertAll(c => c.Column),
+                        decoded.ConvertAll(c => c.Values),
+                        rows.Rows
+                    )
+                );
+            },
             cancellationToken
         );
     }
@@ -75,12 +99,21 @@ internal sealed class WorkspaceRows(PositionReader reader)
         );
         var columns = workspace
             .Shown.Zip(rows.Columns)
-            .ToLookup(c => c.First.Kind is ColumnKind.Image);
+            .ToLookup(c => c.First.Kind is ColumnKind.Image or ColumnKind.ImageFile);
+        using var images = await OpenImagesAsync(
+            workspace,
+            workspace.Shown,
+            rows,
+            cancellationToken
+        );
         return new LabelQueue
         {
             Classes = workspace.Labeling.Classes,
             Columns = [.. columns[false].Select(column => column.First.Name)],
-            Rows = [.. chosen.Select(choice => Show(choice.Entry, choice.Reason))],
+            Rows = await ScoringCalls.OffPoolAsync(
+                () => chosen.Select(choice => Show(choice.Entry, choice.Reason)).ToArray(),
+                cancellationToken
+            ),
         };
 
         QueuedRow Show(int entry, string reason)
@@ -93,13 +126,48 @@ internal sealed class WorkspaceRows(PositionReader reader)
                 Reason = reason,
                 Values = columns[false]
                     .ToDictionary(c => c.First.Name, c => RowText.Of(c.First, c.Second, row)),
-                Images = [.. columns[true].Select(c => Image(c.First, c.Second, row))],
+                Images =
+                [
+                    .. columns[true]
+                        .Select(c => Image(c.First, c.Second, row, images))
+                        .OfType<RowImage>(),
+                ],
             };
         }
     }
 
-    private static RowImage Image(DatasetColumn column, ColumnBatch values, int row)
+    // A sample is decoded while the annotator waits, and the time depends on the size of the files.
+    private static int DecodableRows(DatasetManifest dataset) =>
+        dataset.ImagePacks is null
+            ? MaxSampleRows
+            : (int)Math.Min(MaxSampleRows, MaxSampleBytes * dataset.Rows / dataset.Bytes);
+
+    private Task<DatasetImages> OpenImagesAsync(
+        LabelingWorkspace workspace,
+        IReadOnlyList<DatasetColumn> columns,
+        DatasetBatch rows,
+        CancellationToken cancellationToken
+    ) =>
+        DatasetImages.OpenAsync(
+            artifacts,
+            workspace.Dataset,
+            rows.Columns.Where((_, i) => columns[i].Kind is ColumnKind.ImageFile)
+                .SelectMany(values => values.Texts ?? []),
+            cancellationToken
+        );
+
+    private static RowImage? Image(
+        DatasetColumn column,
+        ColumnBatch values,
+        int row,
+        DatasetImages images
+    )
     {
+        if (column.Kind is ColumnKind.ImageFile)
+            return values.Texts![row] is { } hash
+                ? LabelingImages.Show(column.Name, images.Read(hash))
+                : null;
+
         var size = column.Shape.Aggregate(1, (product, side) => product * side);
         return new RowImage
         {

@@ -181,7 +181,7 @@ internal sealed class Translator(IReadOnlyList<DatasetColumn> columns)
             ColumnKind.Number => SqlType.Double,
             ColumnKind.Integer => SqlType.Integer,
             ColumnKind.Boolean => SqlType.Boolean,
-            ColumnKind.Text or ColumnKind.Vector => SqlType.Text,
+            ColumnKind.Text or ColumnKind.Vector or ColumnKind.ImageFile => SqlType.Text,
             ColumnKind.Date => SqlType.DateOrTimestamp,
             var other => throw new SqlExpressionException(
                 $"the column '{name}' holds {FeatureColumns.Describe(other)}, and SQL cannot read columns of that type"

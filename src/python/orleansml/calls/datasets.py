@@ -1,11 +1,12 @@
 import os
+import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Literal
 
 import pandas as pd
 
-from .. import _frames, _references
+from .. import _frames, _image_files, _references
 from .._bodies import given, json_body, multipart
 from .._transport import Json, api, new_id
 from .._warnings import warn
@@ -15,7 +16,8 @@ from ..privacy_budget import PrivacyBudget
 from .tasks import TaskCalls
 
 Table = pd.DataFrame | str | os.PathLike[str]
-ColumnKind = Literal["number", "integer", "boolean", "date", "text"]
+Folder = str | os.PathLike[str]
+ColumnKind = Literal["number", "integer", "boolean", "date", "text", "image"]
 PersonalDataAction = Literal["drop", "pseudonymize", "redact", "keep"]
 
 
@@ -35,12 +37,18 @@ class DatasetCalls(TaskCalls):
         kinds: Mapping[str, ColumnKind] | None = None,
         personal_data: Literal["drop", "pseudonymize", "keep"] | None = None,
         personal_columns: Mapping[str, PersonalDataAction] | None = None,
+        images: Folder | None = None,
+        skip_bad_images: bool = False,
     ) -> Dataset:
         """Stores a DataFrame, or a CSV, Excel, JSON or Parquet file, as the dataset's next version.
 
         The fractions `validation` and `test` (0.1 each) are held out: the latest rows if `time` names a column,
         whole groups if `group` does, otherwise rows chosen by a hash. Alternatively, `split_by` names a column that
         holds each row's split. `kinds` overrides the kinds of columns.
+
+        `data` can also be a folder or ZIP file of images, with one subfolder per class. A table's column of kind
+        `image` holds paths, relative to the table's file, or to the folder or ZIP file `images`. `skip_bad_images`
+        turns the error about unreadable or missing images into a warning.
 
         Columns that look like personal data cause a `DataWarning`, unless `personal_data` says what to do with them.
         `personal_columns` sets the action of single columns. The dataset applies the same actions to later imports.
@@ -49,14 +57,20 @@ class DatasetCalls(TaskCalls):
         if split_by is not None:
             splits |= {"kind": "given", "column": split_by}
         options = given(
-            splits=splits or None, columnKinds=kinds, personalData=personal_data, personalColumns=personal_columns
+            splits=splits or None,
+            columnKinds=kinds,
+            personalData=personal_data,
+            personalColumns=personal_columns,
+            skipBadImages=skip_bad_images or None,
         )
-        return self._upload(name, data, options, kinds or {})
+        return self._upload(name, data, images, options, kinds or {})
 
-    def append_dataset(self, name: str, data: Table) -> Dataset:
+    def append_dataset(
+        self, name: str, data: Table, *, images: Folder | None = None, skip_bad_images: bool = False
+    ) -> Dataset:
         """Creates the dataset's next version from its rows and these, which must have the same columns."""
         kinds = {column["name"]: column["kind"] for column in self.get_dataset(name).raw["schema"]}
-        return self._upload(name, data, {"append": True}, kinds)
+        return self._upload(name, data, images, given(append=True, skipBadImages=skip_bad_images or None), kinds)
 
     def get_dataset(self, dataset: str) -> Dataset:
         """Returns `name@version`, or the newest version of `name`."""
@@ -101,17 +115,13 @@ class DatasetCalls(TaskCalls):
         """Makes the rows of a private dataset readable again. Its ledger is kept."""
         return PrivacyBudget(name, self._transport.send("DELETE", api("datasets", name, "privacy")))
 
-    def _upload(self, name: str, data: Table, options: Json, kinds: Mapping[str, str]) -> Dataset:
-        files: dict[str, bytes | Path]
-        if isinstance(data, pd.DataFrame):
-            files = {"DataFrame.parquet": _frames.to_dataset(data, kinds)}
-        elif isinstance(data, str | os.PathLike):
-            files = {Path(data).name: Path(data)}
-        else:
-            raise InvalidInputError(f"Expected a pandas DataFrame or a file's path, got {type(data).__name__}.")
-
-        body = multipart({"options": options | {"commandId": new_id()}}, files)
-        dataset = Dataset(self._transport, self._transport.send("POST", api("datasets", name, "import"), body))
+    def _upload(
+        self, name: str, data: Table, images: Folder | None, options: Json, kinds: Mapping[str, str]
+    ) -> Dataset:
+        with tempfile.TemporaryDirectory(prefix="oml-upload-") as temporary:
+            files = _prepare_files(data, images, kinds, Path(temporary))
+            body = multipart({"options": options | {"commandId": new_id()}}, files)
+            dataset = Dataset(self._transport, self._transport.send("POST", api("datasets", name, "import"), body))
 
         for note in dataset.notes:
             if note.startswith("blocked: "):
@@ -119,6 +129,43 @@ class DatasetCalls(TaskCalls):
             elif note.startswith("warning: "):
                 warn(note.removeprefix("warning: "), DataWarning)
         return dataset
+
+
+def _prepare_files(
+    data: Table, images: Folder | None, kinds: Mapping[str, str], temporary: Path
+) -> dict[str, bytes | Path]:
+    files: dict[str, bytes | Path] = {}
+    columns = [name for name, kind in kinds.items() if kind in {"image", "imageFile"}]
+
+    def add(path: Path) -> None:
+        if not path.is_dir():
+            files[path.name] = path
+            return
+        archive = temporary / f"{len(files)}.zip"
+        files[path.resolve().name if path.name in {"", ".."} else path.name] = _image_files.pack(
+            _image_files.list_folder(path), archive
+        )
+
+    table: pd.DataFrame | Path
+    if isinstance(data, pd.DataFrame):
+        paths = {name: data[name].map(_path_as_text) for name in columns if name in data}
+        table = data.assign(**paths) if paths else data
+        files["DataFrame.parquet"] = _frames.to_dataset(table, kinds)
+    elif isinstance(data, str | os.PathLike):
+        table = Path(data)
+        add(table)
+    else:
+        raise InvalidInputError(f"Expected a pandas DataFrame or a file's path, got {type(data).__name__}.")
+
+    if images is not None:
+        add(Path(images))
+    elif columns and (referenced := _image_files.list_referenced(table, columns)):
+        files["referenced images"] = _image_files.pack(referenced, temporary / "referenced.zip")
+    return files
+
+
+def _path_as_text(cell: object) -> object:
+    return os.fspath(cell) if isinstance(cell, os.PathLike) else cell
 
 
 def dataset_id(dataset: Dataset | str) -> str:
