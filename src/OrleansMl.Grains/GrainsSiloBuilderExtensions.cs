@@ -231,6 +231,7 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<WatchProfiles>();
         services.AddSingleton<IExplanationReferences>(p => p.GetRequiredService<WatchProfiles>());
         services.AddSingleton<TreeExplainer>();
+        services.AddSingleton<InputSplitters>();
         services.AddSingleton<ModelExplainer>();
         services.AddSingleton<ShapExplainer>();
         services.AddSingleton<PayloadCommits>();

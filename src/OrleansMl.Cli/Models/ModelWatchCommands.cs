@@ -64,6 +64,16 @@ internal static class ModelWatchCommands
                 ("js", f => Measure(f, WatchMeasure.JensenShannon)),
                 ("l-inf", f => Measure(f, WatchMeasure.LInfinity))
             );
+            if (
+                total.Features.Any(f =>
+                    total.Features.Any(other =>
+                        other.Name == $"{f.Name}.sharpness" || other.Name == $"{f.Name}.word_rarity"
+                    )
+                )
+            )
+                session.Line(
+                    "note: the mean of an image file or text is its size in bytes. Its descriptors (INPUT.NAME) are percentiles of the reference data, with a mean near 50 if nothing has changed."
+                );
             OutOfDistribution(session, version);
             foreach (var problem in version.Problems)
                 session.Line(problem);

@@ -63,7 +63,23 @@ internal static class ExplanationText
                 o.Key.StartsWith(Prefix, StringComparison.Ordinal)
                 && o.Value.ValueKind == JsonValueKind.Array
             )
-            .SelectMany(o => Elements(o.Key[Prefix.Length..], o.Value, isOnly: true));
+            .SelectMany(o =>
+                outputs.TryGetValue($"explained_words_{o.Key[Prefix.Length..]}", out var words)
+                    ? Words(o.Key[Prefix.Length..], words, o.Value)
+                    : Elements(o.Key[Prefix.Length..], o.Value, isOnly: true)
+            );
+
+    // Empty words pad the shorter texts of a request.
+    private static IEnumerable<(string, double)> Words(
+        string name,
+        JsonElement words,
+        JsonElement values
+    ) =>
+        words
+            .EnumerateArray()
+            .Select(word => word.GetString()!.ReplaceLineEndings(" "))
+            .TakeWhile(word => word.Length > 0)
+            .Select((word, i) => ($"{name}[{i}] {word}", values[i].GetDouble()));
 
     // A feature of one element goes by its name alone; others name the element.
     private static IEnumerable<(string, double)> Elements(

@@ -104,7 +104,8 @@ internal static class ModelPages
                 [nameof(TryView.Model)] = model,
                 [nameof(TryView.Version)] = version,
                 [nameof(TryView.Submitted)] = submitted,
-            }
+            },
+            hasEmbeddedImages: submitted is not null
         );
 
     private static async Task DecideAsync(string model, ModelReader models, HttpContext context)

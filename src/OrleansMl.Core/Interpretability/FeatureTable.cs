@@ -171,7 +171,9 @@ public sealed class FeatureTable
         // A vector or an image is one of the user's columns. Only if nothing else is there to compare it with is it divided.
         if (elements == 1 || !isOnly || map.Count == 1)
         {
-            _features.Add(elements == 1 ? scalar : new Feature(name, index, null));
+            _features.Add(
+                elements == 1 && !declared.Preprocessed ? scalar : new Feature(name, index, null)
+            );
             _featureOf.Add([.. Enumerable.Repeat(first, elements)]);
             return;
         }

@@ -13,6 +13,9 @@ public interface IReportModel
     /// <summary>Converts rows to the model's input tensors, in the order of its signature, imputing missing values as scoring does.</summary>
     IReadOnlyList<InferenceTensor> Encode(ReportRows rows);
 
+    /// <summary>Replaces the image files among the features with the pixels that the model sees. The other methods accept both forms.</summary>
+    ReportRows Decode(ReportRows rows) => rows;
+
     /// <summary>Predicts one batch of input tensors.</summary>
     ReportPredictions Predict(IReadOnlyList<InferenceTensor> inputs);
 }

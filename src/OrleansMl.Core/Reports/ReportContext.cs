@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Reports.Gradients;
+using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Reports;
@@ -38,6 +39,13 @@ public sealed record ReportContext
 
     /// <summary>How a worker differentiates an imported or fine-tuned ONNX graph; null for other models, and if <see cref="NetworkObstacle"/> is set.</summary>
     public AnalyzedGraph? Graph { get; init; }
+
+    /// <summary>The inputs that the model preprocesses itself.</summary>
+    public InputSplitter Splitter { get; init; } = InputSplitter.None;
+
+    /// <summary>Whether the model takes image files.</summary>
+    public bool HasImageFiles =>
+        Version.Signature.Inputs.Any(input => input.Kind is ColumnKind.ImageFile);
 
     /// <summary>Opens the ONNX file.</summary>
     public Func<Stream> OpenOnnx { get; init; } = () => Stream.Null;

@@ -55,7 +55,11 @@ public static class DefaultAlerts
         var pooled = Pool(windows, PooledForMissing);
         foreach (var (index, feature) in profile.Features.Index())
         {
-            if (feature.IsOutput || own.Exists(feature.IsMeasuredBy))
+            if (
+                feature.IsOutput
+                || feature.DescribedInput is not null
+                || own.Exists(feature.IsMeasuredBy)
+            )
                 continue;
 
             var needed = feature.ExpectedMissing is null ? MinRows : MinRowsForMissing;

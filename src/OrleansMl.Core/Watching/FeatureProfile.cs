@@ -21,6 +21,9 @@ public sealed record FeatureProfile
     /// <summary>Its table column, if that has another name.</summary>
     public string? Column { get; init; }
 
+    /// <summary>The image or text input that this feature is a descriptor of; null for other features.</summary>
+    public string? DescribedInput { get; init; }
+
     /// <summary>Whether it holds dates, which leave the reference's range as time passes.</summary>
     public bool IsDate { get; init; }
 
@@ -96,7 +99,10 @@ public sealed record FeatureProfile
     public bool IsMeasuredBy(AlertRule rule)
     {
         ArgumentNullException.ThrowIfNull(rule);
-        return rule.Feature is null || rule.Feature == Name || rule.Feature == Column;
+        return rule.Feature is null
+            || rule.Feature == Name
+            || rule.Feature == Column
+            || rule.Feature == DescribedInput;
     }
 
     /// <summary>The bin of a number: the first whose upper end is not below it.</summary>

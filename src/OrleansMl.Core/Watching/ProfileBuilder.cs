@@ -10,6 +10,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Watching.Descriptors;
 using OrleansMl.Core.Watching.Distance;
 
 namespace OrleansMl.Core.Watching;
@@ -66,6 +67,13 @@ public static class ProfileBuilder
                 .Take(MaxFeatures)
                 .Select(t => Feature(t.Tensor, t.IsOutput, columns, policy, problems)),
         ];
+        var descriptors = DescriptorPlan.Of(signature, columns, reference, policy, problems);
+        features =
+        [
+            .. features
+                .Concat(descriptors.SelectMany(plan => plan.Features(policy.Bins)))
+                .OrderBy(feature => feature.IsOutput),
+        ];
         problems.AddRange(UnknownFeatures(policy, features));
 
         var distance = DistancePlan.Of(signature, features, columns, reference, policy, problems);
@@ -75,11 +83,17 @@ public static class ProfileBuilder
             policy.WindowSeconds,
             features,
             problems,
-            Key(features, policy.WindowSeconds, distance)
+            Key(
+                features,
+                policy.WindowSeconds,
+                distance?.Key + string.Concat(descriptors.Select(plan => plan.Key))
+            )
         )
         {
             Packed = ReferenceEquals(signature, version.Signature) ? null : version.Signature,
             Distance = distance,
+            Described = [.. signature.Inputs.Where(DescriptorPlan.Covers)],
+            Descriptors = descriptors,
         };
     }
 
@@ -127,13 +141,14 @@ public static class ProfileBuilder
     )
     {
         var found = columns.Find(tensor.Name);
-        var isText = tensor.Datatype is TensorDatatypes.Bytes or "BOOL";
+        var isDescribed = !isOutput && DescriptorPlan.Covers(tensor);
+        var isText = !isDescribed && tensor.Datatype is TensorDatatypes.Bytes or "BOOL";
         var feature = new FeatureProfile
         {
             Name = tensor.Name,
             Column = tensor.Column,
             IsOutput = isOutput,
-            Datatype = tensor.Datatype,
+            Datatype = isDescribed ? "FP64" : tensor.Datatype,
             IsCategory = isText,
         };
         if (isOutput && columns.FindPredictions(tensor.Name) is { } predictions)
@@ -172,6 +187,8 @@ public static class ProfileBuilder
             ReferenceRows = rows,
             IsDate = column.Kind is ColumnKind.Date,
         };
+        if (isDescribed)
+            return feature;
         if (!isText && !IsCategory(tensor, column, statistics))
             return Number(feature, column, statistics, policy.Bins, problems);
 
@@ -373,7 +390,7 @@ public static class ProfileBuilder
         return 1 - ((double)no / points[^1].Rank);
     }
 
-    private static string Key(FeatureProfile[] features, int windowSeconds, DistancePlan? distance)
+    private static string Key(FeatureProfile[] features, int windowSeconds, string plans)
     {
         var text = JsonSerializer.Serialize(
             new
@@ -392,8 +409,8 @@ public static class ProfileBuilder
                 }),
             }
         );
-        return Convert.ToHexStringLower(
-            SHA256.HashData(Encoding.UTF8.GetBytes(text + distance?.Key))
-        )[..16];
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text + plans)))[
+            ..16
+        ];
     }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Watching.Descriptors;
 using OrleansMl.Core.Watching.Distance;
 
 namespace OrleansMl.Core.Watching;
@@ -14,6 +15,7 @@ public sealed class VersionCounter(
 )
 {
     private readonly Lock _gate = new();
+    private readonly Lock _describing = new();
     private readonly SortedDictionary<long, WindowCounter> _windows = [];
     private readonly Queue<OutlierExample> _outliers = new();
     private readonly Queue<OutlierExample> _distant = new();
@@ -22,6 +24,9 @@ public sealed class VersionCounter(
 
     /// <summary>How calls are counted.</summary>
     public VersionProfile Profile => profile;
+
+    /// <summary>The references that were fitted for the profile's descriptors.</summary>
+    public IReadOnlyList<DescriptorReference> Descriptors { get; init; } = [];
 
     /// <summary>Whether all that was counted is durable elsewhere.</summary>
     public bool IsEmpty
@@ -42,6 +47,8 @@ public sealed class VersionCounter(
     {
         ArgumentNullException.ThrowIfNull(call);
         var distant = detector?.Find(call.Inputs);
+        if (profile.Described.Count > 0)
+            call = Describe(call);
         lock (_gate)
         {
             // A window that was closed elsewhere takes no more: a late call counts in the next.
@@ -77,7 +84,14 @@ public sealed class VersionCounter(
                     Windows = [.. _windows.Values.Select(w => w.ToCounts())],
                     Outliers = [.. _outliers],
                     OutOfDistribution = detector is null ? null : [.. _distant],
-                    Problems = detector?.Problems,
+                    Problems =
+                        Descriptors.Count == 0
+                            ? detector?.Problems
+                            :
+                            [
+                                .. detector?.Problems ?? [],
+                                .. Descriptors.Select(each => each.Problem).OfType<string>(),
+                            ],
                 };
         }
     }
@@ -91,6 +105,18 @@ public sealed class VersionCounter(
             while (_windows.Count > 0 && _windows.First().Key <= window)
                 _windows.Remove(_windows.First().Key);
         }
+    }
+
+    private WatchedCall Describe(WatchedCall call)
+    {
+        var inputs = call.Inputs.Select(input =>
+            profile.Described.Any(each => each.Name == input.Name) ? ByteInputs.Sizes(input) : input
+        );
+        lock (_describing)
+            return call with
+            {
+                Inputs = [.. inputs, .. Descriptors.SelectMany(each => each.Measure(call.Inputs))],
+            };
     }
 
     private int AddOutliers(WatchedCall call, OutlierPolicy policy, int rows, WindowCounter window)

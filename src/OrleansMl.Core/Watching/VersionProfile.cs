@@ -1,6 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Watching.Descriptors;
 using OrleansMl.Core.Watching.Distance;
 
 namespace OrleansMl.Core.Watching;
@@ -26,6 +28,37 @@ public sealed record VersionProfile(
 
     /// <summary>How rows far from the reference are detected; null if the policy does not ask for it, or if it is impossible.</summary>
     public DistancePlan? Distance { get; init; }
+
+    /// <summary>The inputs that take image files or tokenized text. Their own features count only sizes and missing values.</summary>
+    public IReadOnlyList<TensorSignature> Described { get; init; } = [];
+
+    /// <summary>How those inputs are checked for drift.</summary>
+    public IReadOnlyList<DescriptorPlan> Descriptors { get; init; } = [];
+
+    /// <summary>Returns a call as the payload log stores it: unpacked, and with hashes instead of image files.</summary>
+    public WatchedCall ForLog(WatchedCall call, IReadOnlyList<string> excluded)
+    {
+        var unpacked = Unpack(call, excluded);
+        return Described.Count == 0
+            ? unpacked
+            : unpacked with
+            {
+                Inputs = [.. unpacked.Inputs.Select(Replace)],
+            };
+
+        InferenceTensor Replace(InferenceTensor input)
+        {
+            if (
+                !Described.Any(each => each.Name == input.Name && each.Kind is ColumnKind.ImageFile)
+            )
+                return input;
+
+            // The log drops an excluded input by its name, but would count its bytes.
+            return excluded.Contains(input.Name)
+                ? ByteInputs.Sizes(input)
+                : ByteInputs.Hashes(input);
+        }
+    }
 
     /// <summary>Returns a call with a tensor for each column of its packed inputs.</summary>
     /// <param name="call">The call.</param>

@@ -5,9 +5,10 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Scoring;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
@@ -85,21 +86,18 @@ public sealed class FeatureViews(
             ask.Columns.Count > 0
                 ? ask.Columns
                 : [.. view.Features.Where((_, i) => !view.IsArray(i)).Select(f => f.Name)];
-        // A vector column cannot hold a missing value, which a row with an unknown key would need.
-        if (names.Count == 0 || names.Any(name => view.IsArray(view.PlaceOf(name))))
+        if (names.Count == 0)
+            names = [.. view.Features.Select(feature => feature.Name)];
+        if (view.Of is not null && names.Any(name => view.IsArray(view.PlaceOf(name))))
             throw new InvalidInputException(
-                $"The array features of {view.Id} cannot be joined to a dataset; they are available only for online lookups. Choose other features, or select a single array element, for example json_extract(NAME, '$[0]')."
+                $"The array features of the derived view {view.Id} cannot be joined to a dataset. Join them from the view that stores them, or select a single array element, for example json_extract(NAME, '$[0]')."
             );
         return
         [
             .. names.Select(name =>
-            {
-                var place = view.PlaceOf(name);
-                return new DatasetColumn
+                view.ColumnOf(name) with
                 {
                     Name = ask.Prefix + name,
-                    Kind = view.Features[place].Kind,
-                    Shape = view.Shapes.Count > 0 ? view.Shapes[place] : [],
                     Nullable = true,
                     Feature = new FeatureOrigin
                     {
@@ -108,8 +106,8 @@ public sealed class FeatureViews(
                         Keys = [.. keys],
                         OwnEventTime = ownEventTime,
                     },
-                };
-            }),
+                }
+            ),
         ];
     }
 
@@ -117,25 +115,32 @@ public sealed class FeatureViews(
     /// <param name="view">The view.</param>
     /// <param name="columns">What it adds.</param>
     /// <param name="schema">The rows' own columns.</param>
+    /// <param name="dataset">The rows' dataset, which holds their image files; null if only keys are joined.</param>
     /// <param name="stop">Ends it.</param>
     internal async Task<JoinedView> JoinAsync(
         ResolvedFeatureView view,
         IReadOnlyList<DatasetColumn> columns,
         IReadOnlyList<DatasetColumn> schema,
+        DatasetManifest? dataset,
         CancellationToken stop
     )
     {
         int[] asked = [.. columns.Select(column => view.PlaceOf(column.Feature!.Name))];
         if (view.Model is { } model)
         {
-            var plan = ScoringPlan.Of(await signatures.GetAsync(model, stop), schema, [], "");
+            var plan = ModelFeatureView.Plan(
+                await signatures.GetAsync(model, stop),
+                columns[0].Feature!,
+                schema
+            );
             var outputs = plan.Outputs.Columns.Select(column => column.Name).ToList();
             return new ModelFeatureView(
                 columns,
                 model,
                 plan,
                 [.. asked.Select(place => outputs.IndexOf(view.Outputs[place]))],
-                calls
+                calls,
+                (hashes, token) => DatasetImages.OpenAsync(artifacts, dataset!, hashes, token)
             );
         }
         var origin = columns[0].Feature!;
@@ -152,6 +157,7 @@ public sealed class FeatureViews(
                     }),
                 ],
                 schema,
+                dataset,
                 stop
             );
             return new DerivedView(
@@ -320,7 +326,8 @@ public sealed class FeatureViews(
                             plan.IsArray(i)
                                 ? Describe(view, f.Name, f.Kind) with
                                 {
-                                    Text = "an array for online reads; left out of training sets",
+                                    Text =
+                                        "an array; to train on it, list it in the join's columns",
                                 }
                                 : Describe(view, f.Name, f.Kind, table.Schema)
                     ),
@@ -369,7 +376,15 @@ public sealed class FeatureViews(
                         )
                     ),
                 ]
-                : [.. outputs.Select(output => (output.Name, output))];
+                :
+                [
+                    .. outputs
+                        .Where(output =>
+                            output.Name != Encoders.TokenCount
+                            || Encoders.InputOf(signature) is null
+                        )
+                        .Select(output => (output.Name, output)),
+                ];
         return new ResolvedFeatureView(id, view)
         {
             Keys = [.. signature.Inputs.Where(i => !i.Optional).Select(i => i.Column ?? i.Name)],

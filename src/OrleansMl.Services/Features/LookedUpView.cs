@@ -56,6 +56,11 @@ internal sealed class LookedUpView(
                 + (old > 0 ? $", {Share(old)} have only expired values" : "")
                 + "."
                 + (_unknownKeyRows > 0 ? DescribeKeyTypes(Share(_unknownKeyRows)) : "")
+                + (
+                    unseen + old > 0 && Columns.Any(each => each.Kind is ColumnKind.Vector)
+                        ? " Missing vectors are filled with zeros."
+                        : ""
+                )
                 + own
                 + string.Concat(notes.Select(note => $" {note.Text}"));
 
@@ -74,7 +79,7 @@ internal sealed class LookedUpView(
     {
         var found = new ColumnBatch[Columns.Count];
         for (var i = 0; i < found.Length; i++)
-            found[i] = ColumnBatch.Of(Columns[i].Kind, rows.Rows);
+            found[i] = ColumnSink.Allocate(Columns[i], rows.Rows);
         var sink = new ColumnSink(found);
         var counts = new long[_counts.Length];
         var keyed = rows.KeysOf(_origin.Keys, keyKinds);

@@ -2,6 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Services.Scoring;
 
@@ -13,15 +15,49 @@ namespace OrleansMl.Services.Features;
 /// <param name="plan">Its inputs and outputs as columns.</param>
 /// <param name="asked">Places of the outputs, in the columns' order.</param>
 /// <param name="calls">Asks it.</param>
+/// <param name="openImages">Fetches the image files with the given hashes.</param>
 internal sealed class ModelFeatureView(
     IReadOnlyList<DatasetColumn> columns,
     ModelVersionId model,
     ScoringPlan plan,
     int[] asked,
-    ScoringCalls calls
+    ScoringCalls calls,
+    Func<IEnumerable<string?>, CancellationToken, Task<DatasetImages>> openImages
 ) : JoinedView(columns)
 {
     private const int Together = 512;
+
+    /// <summary>Maps rows to a model. An encoder reads the column that the join names in <c>keys</c>.</summary>
+    public static ScoringPlan Plan(
+        ModelSignature signature,
+        FeatureOrigin origin,
+        IReadOnlyList<DatasetColumn> schema
+    ) =>
+        Encoders.InputOf(signature) is { } input
+            ? ScoringPlan.Of(
+                signature with
+                {
+                    Inputs = [input with { Column = origin.Keys[0] }],
+                },
+                [schema.First(column => column.Name == origin.Keys[0])],
+                [],
+                ""
+            )
+            : ScoringPlan.Of(signature, schema, [], "");
+
+    /// <summary>Returns a model's input as the callers of a model that uses its features send it.</summary>
+    public static TensorSignature AsSent(
+        TensorSignature input,
+        ModelSignature signature,
+        FeatureOrigin origin
+    ) =>
+        Encoders.InputOf(signature) is null
+            ? input
+            : input with
+            {
+                Name = origin.Keys[0],
+                Column = null,
+            };
 
     public override async ValueTask<IReadOnlyList<ColumnBatch>> ReadAsync(
         FeatureRequestRows rows,
@@ -36,16 +72,30 @@ internal sealed class ModelFeatureView(
             ),
         ];
         List<IReadOnlyList<ColumnBatch>> parts = [];
-        foreach (var some in Enumerable.Range(0, rows.Rows).Chunk(Together))
+        var files = inputs
+            .Where((_, i) => plan.Inputs.Columns[i].Kind is ColumnKind.ImageFile)
+            .ToList();
+
+        foreach (var group in Enumerable.Range(0, rows.Rows).Chunk(Together))
         {
-            var read = plan.Inputs.Read(inputs, some);
-            if (read.Refused is [var note, ..])
-                throw new InvalidInputException(
-                    $"{model} cannot make a prediction for a row: {note.Text}. Remove such rows from the dataset."
-                );
-            var outputs = await calls.CallAsync(model, read.Tensors, stop);
-            var answers = plan.Outputs.ToColumns(outputs, some.Length);
-            parts.Add([.. asked.Select(place => answers[place])]);
+            using var images =
+                files.Count == 0
+                    ? null
+                    : await openImages(
+                        files.SelectMany(column => group.Select(row => column.Texts![row])),
+                        stop
+                    );
+            foreach (var some in plan.Inputs.Split(inputs, group, Together, images))
+            {
+                var read = plan.Inputs.Read(inputs, some, images);
+                if (read.Refused is [var note, ..])
+                    throw new InvalidInputException(
+                        $"{model} cannot make a prediction for a row: {note.Text}. Remove such rows from the dataset."
+                    );
+                var outputs = await calls.CallAsync(model, read.Tensors, stop);
+                var answers = plan.Outputs.ToColumns(outputs, some.Length);
+                parts.Add([.. asked.Select(place => answers[place])]);
+            }
         }
         return [.. Columns.Select((_, i) => ColumnBatch.Join([.. parts.Select(part => part[i])]))];
     }

@@ -72,6 +72,24 @@ internal sealed record ResolvedFeatureView(string Id, FeatureViewDocument Docume
                 )
                 .Any();
 
+    /// <summary>Returns the column that a feature becomes when it is joined to rows.</summary>
+    public DatasetColumn ColumnOf(string feature)
+    {
+        var place = PlaceOf(feature);
+        var vector =
+            Plan?.IsArray(place) == true
+                ? Plan.Columns.First(column =>
+                    column.Name == Plan.Values[Plan.Reader.Features[place].Value].Sql
+                )
+                : null;
+        return new DatasetColumn
+        {
+            Name = feature,
+            Kind = vector?.Kind ?? Features[place].Kind,
+            Shape = vector?.Shape ?? (Shapes.Count > 0 ? Shapes[place] : []),
+        };
+    }
+
     /// <summary>A feature's place.</summary>
     /// <exception cref="InvalidInputException">There is none of this name.</exception>
     public int PlaceOf(string feature)

@@ -66,7 +66,7 @@ public sealed class TrainingSetWork(
         try
         {
             foreach (var (view, columns) in met)
-                joined.Add(await views.JoinAsync(view, columns, rows.Schema, stop));
+                joined.Add(await views.JoinAsync(view, columns, rows.Schema, rows, stop));
             IReadOnlyList<DatasetColumn> schema =
             [
                 .. rows.Schema,
@@ -269,7 +269,15 @@ public sealed class TrainingSetWork(
             );
             // A thread of its own: only what a model answers is waited for.
             foreach (var view in views)
-                columns.AddRange(view.ReadAsync(asked, stop).AsTask().GetAwaiter().GetResult());
+                columns.AddRange(
+                    view.ReadAsync(asked, stop)
+                        .AsTask()
+                        .GetAwaiter()
+                        .GetResult()
+                        .Select(column =>
+                            column.Vectors is null ? column : column with { Missing = null }
+                        )
+                );
             stop.ThrowIfCancellationRequested();
             var joined = new DatasetBatch(
                 count,

@@ -1,13 +1,16 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Services.Datasets;
@@ -104,12 +107,13 @@ internal sealed partial class ReportBuilder(
                 "Convert the values to the unit of the training data, and import them again."
             );
 
+        using var images = await OpenImagesAsync(subject, data, stop);
         using var session = await ScoringCalls.OffPoolAsync(
             () => runtime.Load(onnx.Path, version.Signature),
             stop
         );
         context = await ScoringCalls.OffPoolAsync(
-            () => new ReportScoring(data, general, time).Complete(context, session),
+            () => new ReportScoring(data, general, time).Complete(context, session, images),
             stop
         );
         if (context is { NetworkObstacle: null, Plan: null or { Graph: not null } })
@@ -135,6 +139,20 @@ internal sealed partial class ReportBuilder(
         };
     }
 
+    private async Task<DatasetImages> OpenImagesAsync(
+        ReportSubject subject,
+        ReportData data,
+        CancellationToken stop
+    )
+    {
+        var hashes = new[] { data.Evaluated, data.Training }
+            .SelectMany(rows => rows.Schema.Zip(rows.Columns))
+            .Where(column => column.First.Kind is ColumnKind.ImageFile)
+            .SelectMany(column => column.Second.Texts!);
+        var packs = (subject.Dataset!.ImagePacks ?? []).Union(subject.Training?.ImagePacks ?? []);
+        return await DatasetImages.OpenAsync(artifacts, [.. packs], hashes, stop);
+    }
+
     private async Task<ReportContext> CreateContextAsync(
         ReportSubject subject,
         ReportDocument request,
@@ -151,8 +169,14 @@ internal sealed partial class ReportBuilder(
         var plan = isTrainedHere ? await ScoringCalls.OffPoolAsync(ReadPlan, stop) : null;
 
         var workerObstacle = worker is null ? "it is part of the full report (--full)" : null;
+        var splitter =
+            version.Pipeline is null && version.Signature.Inputs.Any(input => input.Preprocessed)
+                ? await ScoringCalls.OffPoolAsync(ReadSplitter, stop)
+                : InputSplitter.None;
         var networkObstacle = plan switch
         {
+            _ when splitter.HasEncoders =>
+                "reports compute no gradients for models that take image files or run a text encoder",
             null when isTrainedHere =>
                 "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
             { Trees: not null } => "a tree model has no gradients",
@@ -169,16 +193,25 @@ internal sealed partial class ReportBuilder(
                 ? []
                 : await curves.ReadAsync(run.Id, series: null, CurvePoints, stop),
             Plan = plan,
+            Splitter = splitter,
             OpenOnnx = () => File.OpenRead(onnx.Path),
             Dataset = subject.Dataset,
             MembershipObstacle = subject.Obstacle,
             Worker = worker,
-            RetrainingObstacle = isTrainedHere
-                ? workerObstacle
+            RetrainingObstacle =
+                isTrainedHere && splitter.HasEncoders
+                    ? "reports do not retrain models that take image files or run a text encoder"
+                : isTrainedHere ? workerObstacle
                 : "the model was imported, so its training cannot be repeated",
             NetworkObstacle = networkObstacle,
             Stop = stop,
         };
+
+        InputSplitter ReadSplitter()
+        {
+            using var file = File.OpenRead(onnx.Path);
+            return InputSplitter.Read(file);
+        }
 
         ModelPlan? ReadPlan()
         {

@@ -19,6 +19,10 @@ internal sealed class ReportDataLoader(
 {
     private const int MaxOtherColumns = 100;
 
+    // Scoring a photo takes about a tenth of a second.
+    private const int ShortImageFiles = 200;
+    private const int FullImageFiles = 5_000;
+
     // The limits of each of the two samples. Wide rows and images reach the limit on values first.
     private static readonly (int Rows, int Values) ShortLimit = (10_000, 2_000_000);
     private static readonly (int Rows, int Values) FullLimit = (100_000, 16_000_000);
@@ -43,6 +47,8 @@ internal sealed class ReportDataLoader(
         var (maxRows, maxValues) = request.Full ? FullLimit : ShortLimit;
         var limit = Math.Clamp(maxValues / schema.Sum(ColumnRows.WidthOf), 32, maxRows);
 
+        if (features.Any(column => column.Kind is ColumnKind.ImageFile))
+            limit = Math.Min(limit, request.Full ? FullImageFiles : ShortImageFiles);
         List<ReportSample> samples =
         [
             new(dataset, selection.Split, limit, request.Seed, weakLabels),
@@ -141,7 +147,7 @@ internal sealed class ReportDataLoader(
             weakLabels?.Source,
         ];
         var all = dataset
-            .Schema.Where(column => column.Shape.Count == 0)
+            .Schema.Where(column => column is { Shape.Count: 0, Kind: not ColumnKind.ImageFile })
             .ExceptBy(
                 features
                     .Select(feature => feature.Name)

@@ -2,6 +2,7 @@ using System.Numerics;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
@@ -18,13 +19,26 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
     private const int FewRows = 30;
     private const int MaxClasses = 10_000;
 
+    // Enough for every image corruption, however slow the encoder is.
+    private const int MinEncoderBudget = 4_096;
+
     /// <summary>Adds the rows, the model and its predictions to a context.</summary>
     /// <exception cref="InvalidInputException">No row can be evaluated.</exception>
-    public ReportContext Complete(ReportContext context, IInferenceSession session)
+    public ReportContext Complete(
+        ReportContext context,
+        IInferenceSession session,
+        IImageFiles images
+    )
     {
         var reader = data.Reader;
         RequireLabels(context);
-        var model = new SessionModel(session, data.Mapping, reader, context.Stop);
+        var model = new SessionModel(session, data.Mapping, reader, context.Stop)
+        {
+            MaxBatchRows = context.Splitter.MaxBatchRows,
+            Images = context.HasImageFiles
+                ? new(images, data.Mapping, context.Splitter.Inputs)
+                : null,
+        };
         var rowsPerSecond = MeasureSpeed(model);
         var limit = RowsIn(context.IsFull ? 300 : 3, rowsPerSecond, int.MaxValue);
 
@@ -42,7 +56,10 @@ internal sealed class ReportScoring(ReportData data, SectionWriter general, Time
         {
             Model = model,
             PredictionBudget = context.IsFull
-                ? RowsIn(60, rowsPerSecond, 2_000_000)
+                ? Math.Max(
+                    RowsIn(60, rowsPerSecond, 2_000_000),
+                    context.Splitter.HasEncoders ? MinEncoderBudget : 0
+                )
                 : RowsIn(1, rowsPerSecond, 100_000),
             Features = SessionModel.FeaturesOf(data.Mapping),
             TokenColumns = model.TokenColumns,

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Watching;
+using OrleansMl.Core.Watching.Descriptors;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Prediction;
@@ -81,7 +82,8 @@ internal sealed partial class CallWatcher(
                 if (isFull && version.IsIdle)
                     Forget(version.Version);
             }
-            while (_queue.TryDequeue(out var call))
+            // Photos can arrive faster than they are described, and reports wait for this lock.
+            for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var call); left--)
                 Look(call);
         }
     }
@@ -206,7 +208,13 @@ internal sealed partial class CallWatcher(
         var detector = profile.Distance is { } plan
             ? await detectors.Value.FitAsync(plan, CancellationToken.None)
             : null;
-        return new VersionCounter(profile, _options.UnreportedWindows, detector);
+        List<DescriptorReference> descriptors = [];
+        foreach (var input in profile.Descriptors)
+            descriptors.Add(await detectors.Value.FitAsync(input, CancellationToken.None));
+        return new VersionCounter(profile, _options.UnreportedWindows, detector)
+        {
+            Descriptors = descriptors,
+        };
     }
 
     /// <summary>Takes a profile that has come.</summary>
@@ -255,7 +263,7 @@ internal sealed partial class CallWatcher(
             }
             if (watch.Payloads is { } payloads && call.Draw < payloads.Sample)
             {
-                if (!rows.TryAdd(counter.Profile.Unpack(call.Call, payloads.Exclude), payloads))
+                if (!rows.TryAdd(counter.Profile.ForLog(call.Call, payloads.Exclude), payloads))
                     WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "payloads"));
             }
         }

@@ -36,7 +36,16 @@ internal sealed partial class WatchReporter(
     /// <summary>Counts what waits and reports once.</summary>
     public async Task ReportAsync(CancellationToken cancellationToken)
     {
-        watcher.Drain();
+        // Describing photos and texts is too slow for the thread pool (invariant 4).
+        if (watcher.Versions.Any(version => version.Counter is not { Profile.Described.Count: 0 }))
+            await Task.Factory.StartNew(
+                watcher.Drain,
+                cancellationToken,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+        else
+            watcher.Drain();
         foreach (var version in watcher.Versions.ToList())
             await ReportAsync(version, cancellationToken);
     }

@@ -30,7 +30,7 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
     }
 
     [Fact]
-    public async Task An_array_feature_is_read_online_and_by_SQL_but_stays_out_of_training_sets()
+    public async Task An_array_feature_is_read_online_and_by_SQL_but_stays_out_of_training_sets_by_default()
     {
         await SaveDriversAsync("feast-arrays");
         await SaveAsync(
@@ -44,7 +44,7 @@ public sealed class FeastTests(CasesSilo silo) : FeatureCases(silo)
             new { features = new[] { "feast-first" }, rows = new[] { new { driver_id = 1002 } } }
         );
         var joined = await JoinAsync("feast-arrays");
-        var rejected = await JoinAsync("{ view: feast-arrays, columns: [embedding] }");
+        var rejected = await JoinAsync("{ view: feast-first, columns: [embedding] }");
 
         Assert.Equal(
             """{"embedding":[-2.5,3.0],"first":-2.5}""",

@@ -39,7 +39,17 @@ public sealed record Explanation(
                 outputs.GetValueOrDefault(Prefix + input.Name).ValueKind is JsonValueKind.Array
             )
             .SelectMany(input =>
-                Flatten(input.Column ?? input.Name, outputs[Prefix + input.Name], [])
+                outputs.TryGetValue($"explained_words_{input.Name}", out var words)
+                    ? words
+                        .EnumerateArray()
+                        .Select(
+                            (word, i) =>
+                                (
+                                    Name: $"{input.Column ?? input.Name}: {word.GetString()}",
+                                    Value: Number(outputs[Prefix + input.Name][i])
+                                )
+                        )
+                    : Flatten(input.Column ?? input.Name, outputs[Prefix + input.Name], [])
             )
             .OrderByDescending(contribution => Math.Abs(contribution.Value));
         return new(
@@ -66,7 +76,7 @@ public sealed record Explanation(
         return isSingle ? output.Name : $"{output.Name}[{target}]";
     }
 
-    private static double Number(JsonElement value) =>
+    internal static double Number(JsonElement value) =>
         value.ValueKind is JsonValueKind.Number ? value.GetDouble() : double.NaN;
 
     private static IEnumerable<(string Name, double Value)> Flatten(

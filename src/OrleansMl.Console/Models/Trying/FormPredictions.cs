@@ -5,11 +5,15 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Reports.Interpretability;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Serving.Json;
 using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 
@@ -19,7 +23,8 @@ namespace OrleansMl.Console.Models.Trying;
 internal sealed class FormPredictions(
     ModelPredictor models,
     ModelSignatures signatures,
-    RequestLimits limits
+    RequestLimits limits,
+    InputSplitters? splitters = null
 )
 {
     // Keeps an explanation to about a second, even for a network on images.
@@ -44,14 +49,16 @@ internal sealed class FormPredictions(
         {
             var explain = new ExplanationRequest
             {
-                Method = ExplanationMethod.ShapleySampling,
+                Method = signature.Inputs.Any(input => input.Preprocessed)
+                    ? ExplanationMethod.Occlusion
+                    : ExplanationMethod.ShapleySampling,
                 Samples = CountSamples(signature),
                 Baseline = baseline,
                 Output = Explanation.FindOutput(signature)!.Name,
             };
             try
             {
-                var response = await CallAsync(version.Id, body, explain, context);
+                var (response, inputs) = await CallAsync(version.Id, body, explain, context);
                 return new(
                     response,
                     Explanation.Of(
@@ -61,7 +68,15 @@ internal sealed class FormPredictions(
                     ),
                     baseline is ExplanationBaseline.Zero,
                     null
-                );
+                )
+                {
+                    HeatMaps = await DrawAsync(
+                        version,
+                        inputs,
+                        response.Predictions[0],
+                        context.RequestAborted
+                    ),
+                };
             }
             catch (InvalidInputException error)
             {
@@ -73,11 +88,45 @@ internal sealed class FormPredictions(
         }
 
         return new(
-            await CallAsync(version.Id, body, explain: null, context),
+            (await CallAsync(version.Id, body, explain: null, context)).Response,
             null,
             false,
             obstacle
         );
+    }
+
+    private async Task<IReadOnlyList<string>> DrawAsync(
+        ModelVersionSnapshot version,
+        IReadOnlyList<InferenceTensor> inputs,
+        Prediction prediction,
+        CancellationToken cancellationToken
+    )
+    {
+        if (splitters is null)
+            return [];
+
+        var splitter = await splitters.GetAsync(version.Id, version.Signature, cancellationToken);
+        List<string> urls = [];
+        foreach (var input in splitter.Inputs.OfType<ImageInput>())
+        {
+            var file = inputs.First(tensor => tensor.Name == input.Name).Data[sizeof(uint)..];
+            if (file.IsEmpty)
+                continue;
+            double[] values =
+            [
+                .. prediction
+                    .Outputs[$"explanation_{input.Name}"]
+                    .EnumerateArray()
+                    .SelectMany(row => row.EnumerateArray())
+                    .Select(Explanation.Number),
+            ];
+            var png = await ScoringCalls.OffPoolAsync(
+                () => RegionHeatMap.ToPng(file, input, values),
+                cancellationToken
+            );
+            urls.Add($"data:image/png;base64,{Convert.ToBase64String(png)}");
+        }
+        return urls;
     }
 
     private static string? FindObstacle(ModelVersionSnapshot version)
@@ -85,6 +134,8 @@ internal sealed class FormPredictions(
         // Every evaluation would count as a request to the pipeline's models, and in their monitoring.
         if (version.Pipeline is not null)
             return "This page cannot explain a pipeline's predictions. Try one of the pipeline's models instead.";
+        if (Encoders.InputOf(version.Signature) is not null)
+            return "The model returns an embedding, which has no single value to explain.";
         if (Explanation.FindOutput(version.Signature) is null)
             return "The model has no floating-point output to explain.";
         return version.Signature.Inputs.Any(input => !input.Optional && input.Shape.Count == 0)
@@ -106,7 +157,10 @@ internal sealed class FormPredictions(
         return (int)Math.Clamp(Evaluations / Math.Max(1, features), 2, MaxSamples) / 2 * 2;
     }
 
-    private async Task<PredictionResponse> CallAsync(
+    private async Task<(
+        PredictionResponse Response,
+        IReadOnlyList<InferenceTensor> Inputs
+    )> CallAsync(
         ModelVersionId version,
         byte[] body,
         ExplanationRequest? explain,
@@ -139,10 +193,13 @@ internal sealed class FormPredictions(
         {
             var json = new ArrayBufferWriter<byte>();
             PredictionWriter.Write(json, response, signature, parsed.Unseen);
-            return JsonSerializer.Deserialize<PredictionResponse>(
-                json.WrittenSpan,
-                ContractsJson.Options
-            )!;
+            return (
+                JsonSerializer.Deserialize<PredictionResponse>(
+                    json.WrittenSpan,
+                    ContractsJson.Options
+                )!,
+                parsed.Inputs
+            );
         }
         finally
         {

@@ -12,4 +12,8 @@ public sealed record TryResult(
     Explanation? Explanation,
     bool IsAgainstZero,
     string? WhyNotExplained
-);
+)
+{
+    /// <summary>For each image file, a data URL of the image with the contributions of its regions.</summary>
+    public IReadOnlyList<string> HeatMaps { get; init; } = [];
+}

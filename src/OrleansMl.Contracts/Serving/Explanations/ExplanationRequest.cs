@@ -5,7 +5,8 @@ namespace OrleansMl.Contracts.Serving.Explanations;
 /// output <c>explanation_INPUT</c> (FP32) that holds the contribution of each feature, tensor element or image patch.
 /// <c>explanation_value</c> holds the model's prediction for the row, and <c>explanation_base</c> holds its prediction for the
 /// baseline input. <c>explanation_target</c> (INT64) says which element of the prediction was explained, such as a class index. For a
-/// classifier, the output <c>explained_class</c> (BYTES) holds the label of the explained class.
+/// classifier, the output <c>explained_class</c> (BYTES) holds the label of the explained class. For a text that the model tokenizes,
+/// <c>explained_words_INPUT</c> (BYTES) holds the word that each contribution belongs to.
 /// </summary>
 [GenerateSerializer, Immutable]
 [Alias("oml.ExplanationRequest")]
@@ -50,7 +51,8 @@ public sealed record ExplanationRequest
     /// <summary>
     /// The size of a patch. A patch is a group of adjacent input values that the explanation treats as one feature. For images, the patch
     /// size is the side length in pixels. For vectors, the patch size is the number of adjacent elements. By default, an image is divided
-    /// into at most 7 × 7 patches, and each vector element is a separate feature.
+    /// into at most 7 × 7 patches, and each vector element is a separate feature. An image file is divided into at most 5 × 5 patches
+    /// after it is resized and cropped. For a text that the model tokenizes, the patch size is a number of words.
     /// </summary>
     [Id(6)]
     public int? Patch { get; init; }

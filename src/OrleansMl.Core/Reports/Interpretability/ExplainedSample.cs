@@ -22,17 +22,20 @@ internal sealed class ExplainedSample
         var limit = Math.Clamp(
             Math.Min(MaxElements / elements, context.PredictionBudget / 20),
             10,
-            context.IsFull ? 5_000 : 1_000
+            context.HasImageFiles ? BackgroundRows
+                : context.IsFull ? 5_000
+                : 1_000
         );
         Rows = Shuffle(context.Evaluated, limit, context.Seed);
         Background = Shuffle(context.Background, Math.Min(limit, BackgroundRows), context.Seed + 1);
         BatchRows = Math.Clamp(
             BatchElements / SessionModel.CostOfRow(context.Features, context.TokenColumns),
             1,
-            4_096
+            context.Splitter.HasEncoders ? BackgroundRows : 4_096
         );
 
-        var all = ReportRows.Concat([Rows, Background]);
+        // Photos take far less memory at the size that the model sees.
+        var all = context.Model.Decode(ReportRows.Concat([Rows, Background]));
         Table = new FeatureTable(context.Version.Signature, context.Model.Encode(all));
         // Columns that were matched by position have names only in the dataset.
         Names =

@@ -26,9 +26,17 @@ internal sealed class ImageColumn(ReportRows rows, int column)
     }
 
     /// <summary>Draws a dimmed gray image with one value per pixel on top: red for positive values, and blue for negative ones.</summary>
-    public ReportImage Overlay(int row, double[] values, string caption)
+    public ReportImage Overlay(int row, double[] values, string caption) =>
+        Overlay(Plain(row, caption), values, Dimming, opacity: 1);
+
+    /// <summary>Draws values over any image, with the given brightness of the image and opacity of the largest value.</summary>
+    public static ReportImage Overlay(
+        ReportImage image,
+        double[] values,
+        double brightness,
+        double opacity
+    )
     {
-        var image = Plain(row, caption);
         double[] sizes = [.. values.Select(Math.Abs).Order()];
         var full = sizes[(int)(SaturatedQuantile * (sizes.Length - 1))] is > 0 and var typical
             ? typical
@@ -37,8 +45,9 @@ internal sealed class ImageColumn(ReportRows rows, int column)
         var pixels = new byte[values.Length * 3];
         for (var i = 0; i < values.Length; i++)
         {
-            var gray = Gray(image.Pixels.Span.Slice(i * image.Channels, image.Channels)) * Dimming;
-            var strength = full > 0 ? Math.Min(1, Math.Abs(values[i]) / full) : 0;
+            var gray =
+                Gray(image.Pixels.Span.Slice(i * image.Channels, image.Channels)) * brightness;
+            var strength = full > 0 ? opacity * Math.Min(1, Math.Abs(values[i]) / full) : 0;
             var (red, green, blue) = values[i] >= 0 ? (255, 60, 40) : (50, 130, 255);
             pixels[3 * i] = (byte)double.Lerp(gray, red, strength);
             pixels[(3 * i) + 1] = (byte)double.Lerp(gray, green, strength);

@@ -17,6 +17,19 @@ public sealed class InterpretabilitySection(IEnumerable<IScoreLayerReader> reade
         ArgumentNullException.ThrowIfNull(context);
         ArgumentNullException.ThrowIfNull(section);
         var element = ExplainedClass.Of(context);
+        if (context.Splitter.HasEncoders)
+        {
+            new OcclusionExamples(context, element).Write(section);
+            if (context.Features is [var only])
+            {
+                section.Skip(
+                    "feature importance and partial dependence",
+                    $"'{only.Name}' is the model's only input"
+                );
+                return;
+            }
+        }
+
         var sample = new ExplainedSample(context);
         if (!sample.Served.All(row => row.All(double.IsFinite)))
         {
@@ -68,7 +81,7 @@ public sealed class InterpretabilitySection(IEnumerable<IScoreLayerReader> reade
 
     private IReadOnlyList<SplitModel> ReadLayers(ReportContext context)
     {
-        if (readers.FirstOrDefault() is not { } reader)
+        if (context.Splitter.HasEncoders || readers.FirstOrDefault() is not { } reader)
             return [];
 
         var signature = context.Version.Signature;

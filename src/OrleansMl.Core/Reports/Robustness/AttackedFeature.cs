@@ -45,7 +45,10 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
     )
     {
         var feature = new AttackedFeature(index, column, FeatureRole.Fixed);
-        if (column.Kind is ColumnKind.Date || context.TokenColumns.Contains(column.Name))
+        if (
+            column.Kind is ColumnKind.Date or ColumnKind.ImageFile
+            || context.TokenColumns.Contains(column.Name)
+        )
             return feature;
         if (column.Kind is ColumnKind.Image)
             return feature with { Role = FeatureRole.Image, Range = PerturbationRange.Pixels };
@@ -108,6 +111,12 @@ internal sealed record AttackedFeature(int Index, DatasetColumn Column, FeatureR
 
     private static bool IsFreeText(ReportContext context, DatasetColumn column, List<string> texts)
     {
+        if (
+            context.Version.Signature.Inputs.Any(input =>
+                input.Preprocessed && (input.Column ?? input.Name) == column.Name
+            )
+        )
+            return true;
         if (TransformOf(context, column) is { } transform)
             return transform is TextTransform;
         return texts.Distinct().Count() > texts.Count / 2

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 
@@ -29,7 +30,12 @@ internal sealed record ReportTarget(
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))
             return "reports do not support multi-label outputs";
-        return outputs.Count > 0 && outputs.All(output => output.Type is FeatureType.Representation)
+        return (
+            outputs.Count == 0
+                ? Encoders.InputOf(version.Signature) is not null
+                    && version.Signature.ClassLabels.Count == 0
+                : outputs.All(output => output.Type is FeatureType.Representation)
+        )
             ? "the model returns an embedding, which has no ground truth"
             : null;
     }
@@ -91,7 +97,7 @@ internal sealed record ReportTarget(
             ?? throw new InvalidInputException(
                 $"{key}: '{name}' is not a column of {dataset.Id}{NearestName.Hint(name, [.. dataset.Schema.Select(column => column.Name)])}"
             );
-        return column.Shape.Count == 0
+        return column is { Shape.Count: 0, Kind: not ColumnKind.ImageFile }
             ? column
             : throw new InvalidInputException(
                 $"{key}: expected a column with one value per row, but '{name}' holds images or vectors."

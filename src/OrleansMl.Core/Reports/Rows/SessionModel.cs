@@ -22,6 +22,7 @@ internal sealed class SessionModel : IReportModel
     private readonly OutputReader _reader;
     private readonly CancellationToken _stop;
     private readonly int[] _featureOfInput;
+    private readonly int _batchRows;
 
     public SessionModel(
         IInferenceSession session,
@@ -42,11 +43,17 @@ internal sealed class SessionModel : IReportModel
                 .Where(pair => pair.Second.Kind is ColumnKind.Vector && TakesTokens(pair.First))
                 .Select(pair => pair.Second.Name),
         ];
-        BatchRows = Math.Clamp(BatchValues / CostOfRow(features, TokenColumns), 16, 2_048);
+        _batchRows = Math.Clamp(BatchValues / CostOfRow(features, TokenColumns), 16, 2_048);
     }
 
     /// <summary>The number of rows per call of the engine.</summary>
-    public int BatchRows { get; }
+    public int BatchRows => Math.Min(_batchRows, MaxBatchRows);
+
+    /// <summary>A lower limit on the rows per call, for slow models.</summary>
+    public int MaxBatchRows { get; init; } = int.MaxValue;
+
+    /// <summary>The rows' image files; null if the model takes none.</summary>
+    public ReportImageFiles? Images { get; init; }
 
     /// <summary>See <see cref="ReportContext.TokenColumns"/>.</summary>
     public IReadOnlyList<string> TokenColumns { get; }
@@ -97,11 +104,14 @@ internal sealed class SessionModel : IReportModel
     }
 
     /// <summary>Converts some rows to tensors, and lists those that the inputs cannot take.</summary>
-    public InputRows Read(ReportRows rows, int[] positions) =>
-        _mapping.Read(
-            Array.ConvertAll(_featureOfInput, feature => rows.Columns[feature]),
-            positions
-        );
+    public InputRows Read(ReportRows rows, int[] positions)
+    {
+        var columns = Array.ConvertAll(_featureOfInput, feature => rows.Columns[feature]);
+        var files = Images?.Encode(columns, positions);
+        return _mapping.Read(columns, positions, files);
+    }
+
+    public ReportRows Decode(ReportRows rows) => Images?.Decode(rows, _stop) ?? rows;
 
     private IReadOnlyList<InferenceTensor> Require(ReportRows rows, int[] positions)
     {

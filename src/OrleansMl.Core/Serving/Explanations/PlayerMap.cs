@@ -13,7 +13,13 @@ internal sealed record PlayerMap(IReadOnlyList<long> Shape, int[] Players)
     /// <summary>The side of an image's patches, in pixels; 0 for other inputs.</summary>
     public int Side { get; private init; }
 
+    /// <summary>The regions of an image file or the words of a text; null for other inputs.</summary>
+    public IInputParts? Parts { get; private init; }
+
     public int Count => (int)Shape.Aggregate(1L, (a, b) => a * b);
+
+    /// <summary>Returns a map with one player for each region or word.</summary>
+    public static PlayerMap Of(IInputParts parts) => new(parts.Shape, [0]) { Parts = parts };
 
     /// <summary>The players of an input; the patch is what the request asks for.</summary>
     /// <exception cref="InvalidInputException">The input has no rows.</exception>

@@ -10,6 +10,9 @@ internal sealed class RowPerturbation(
     IReadOnlyList<PlayerMap> maps
 )
 {
+    /// <summary>Whether <see cref="Apply"/> encodes images, which is too slow for the thread pool.</summary>
+    public bool HasImages => maps.Any(map => map.Parts is ImageRegions);
+
     /// <summary>Inputs of a batch with one row a mask.</summary>
     public IReadOnlyList<InferenceTensor> Apply(IReadOnlyList<bool[]> masks)
     {
@@ -66,7 +69,16 @@ internal sealed class RowPerturbation(
     {
         using var data = new MemoryStream();
         foreach (var mask in masks)
-            data.Write((mask[first] ? row[input].Data : baseline[input]).Span);
+        {
+            if (maps[input].Parts is { } parts)
+            {
+                var value = parts.Render(mask.AsSpan(first, maps[input].Count));
+                data.Write(BitConverter.GetBytes(value.Length));
+                data.Write(value);
+            }
+            else
+                data.Write((mask[first] ? row[input].Data : baseline[input]).Span);
+        }
         return data.ToArray();
     }
 }

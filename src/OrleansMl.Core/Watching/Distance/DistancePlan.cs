@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Watching.Descriptors;
 
 namespace OrleansMl.Core.Watching.Distance;
 
@@ -50,7 +51,11 @@ public sealed record DistancePlan(
         List<string> leftOut = [];
         foreach (var (input, feature) in signature.Inputs.Zip(features))
         {
-            if (columns.Find(input.Name) is { } found && IsComparable(input, found.Column))
+            if (DescriptorPlan.Covers(input))
+                problems.Add(
+                    $"Out-of-distribution detection ignores '{input.Name}', because it does not support image files or free text."
+                );
+            else if (columns.Find(input.Name) is { } found && IsComparable(input, found.Column))
                 inputs.Add(new(input with { Column = found.Column.Name }, feature.IsCategory));
             else
                 leftOut.Add(input.Name);

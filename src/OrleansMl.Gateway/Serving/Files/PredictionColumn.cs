@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Rows;
@@ -75,6 +76,16 @@ internal sealed class PredictionColumn
                 $"contribution_{input.Column ?? input.Name}",
                 $"explanation_{input.Name}",
                 takesLast: false
+            );
+        foreach (
+            var text in signature.Inputs.Where(input =>
+                input is { Preprocessed: true, Kind: ColumnKind.Text }
+            )
+        )
+            yield return Plain(
+                $"words_{text.Column ?? text.Name}",
+                $"explained_words_{text.Name}",
+                takesLast: true
             );
     }
 

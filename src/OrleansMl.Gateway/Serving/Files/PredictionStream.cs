@@ -83,8 +83,10 @@ internal sealed class PredictionStream(
             var joined = (await rowInputs.JoinAsync(batch.Columns, batch.Rows, aborted)).WithImages(
                 table.Images
             );
-            var step = explain is null
-                ? BatchRows
+            // The cost of explaining a photo or a text is known only after it was divided.
+            var step =
+                explain is null ? BatchRows
+                : rowInputs.Signature.Inputs.Any(input => input.Preprocessed) ? 1
                 : ExplainedRows(
                     await inputs.ReadAsync(
                         batch,

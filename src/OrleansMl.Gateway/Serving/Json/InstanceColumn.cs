@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
@@ -79,6 +80,16 @@ internal sealed class InstanceColumn
     {
         if (_inner is null)
             Measure(default);
+        if (_input.Signature is { Feature: not null, Kind: ColumnKind.Vector, Datatype: "FP32" })
+        {
+            // The feature lookup replaces the NaNs.
+            var bytes = (int)_expected * sizeof(float);
+            MemoryMarshal.Cast<byte, float>(Room(bytes, rows)[..bytes]).Fill(float.NaN);
+            _length += bytes;
+            _written += _expected;
+            return true;
+        }
+
         var target = Room(ModelInput.ElementBytes, rows);
         if (_expected != 1 || !_input.TryWriteMissing(target, out var written))
             return false;

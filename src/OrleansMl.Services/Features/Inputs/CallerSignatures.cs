@@ -25,7 +25,17 @@ internal sealed class CallerSignatures
                 input.Feature is null || !encoders.ContainsKey(input.Feature.View)
             ),
         ];
-        foreach (var input in encoders.Values.SelectMany(encoder => encoder.Inputs))
+        var sources = signature
+            .Inputs.Select(input => input.Feature)
+            .OfType<FeatureOrigin>()
+            .SelectMany(origin =>
+                encoders.TryGetValue(origin.View, out var encoder)
+                    ? encoder.Inputs.Select(input =>
+                        ModelFeatureView.AsSent(input, encoder, origin)
+                    )
+                    : []
+            );
+        foreach (var input in sources)
         {
             if (!input.Optional && !inputs.Exists(other => ColumnOf(other) == ColumnOf(input)))
                 inputs.Add(input);

@@ -155,8 +155,9 @@ internal sealed class InputFeatures(
     {
         var asked = await signatures.GetAsync(model, cancellationToken);
         List<InferenceTensor> given = [];
-        foreach (var input in asked.Inputs.Where(input => !input.Optional))
+        foreach (var declared in asked.Inputs.Where(input => !input.Optional))
         {
+            var input = ModelFeatureView.AsSent(declared, asked, inputs[0].Feature!);
             var own = signature.Inputs.FirstOrDefault(other => ColumnOf(other) == ColumnOf(input));
             var tensor =
                 tensors.GetValueOrDefault(input.Name)
@@ -165,7 +166,7 @@ internal sealed class InputFeatures(
                 ?? throw new InvalidInputException(
                     $"Input '{ColumnOf(input)}' is missing; {model} needs it to compute {string.Join(", ", inputs.Select(i => $"'{i.Name}'"))}."
                 );
-            given.Add(tensor with { Name = input.Name });
+            given.Add(tensor with { Name = declared.Name });
         }
         var response = await models.PredictAsync(
             new InferenceCall(model.Name, $"{model.Version}", Caller: "feature"),

@@ -27,7 +27,13 @@ internal sealed class OfflineViewReader(
         CancellationToken cancellationToken
     )
     {
-        var joined = _joined ??= await views.JoinAsync(view, features, _keys, cancellationToken);
+        var joined = _joined ??= await views.JoinAsync(
+            view,
+            features,
+            _keys,
+            dataset: null,
+            cancellationToken
+        );
         var reading = await ScoringCalls.OffPoolAsync(
             () => joined.ReadAsync(Ask(rows), cancellationToken).AsTask(),
             cancellationToken

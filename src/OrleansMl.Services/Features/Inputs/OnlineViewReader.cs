@@ -20,7 +20,10 @@ internal sealed class OnlineViewReader(FeatureStore store, IReadOnlyList<Feature
         int[] asked = [.. features.Select(feature => view.View.PlaceOf(feature.Name))];
         var found = Array.ConvertAll(
             asked,
-            place => ColumnBatch.Of(view.View.Features[place].Kind, rows.Count)
+            place =>
+                view.View.Features[place] is { Kind: ColumnKind.Text } text
+                    ? ColumnSink.Allocate(view.View.ColumnOf(text.Name), rows.Count)
+                    : ColumnBatch.Of(view.View.Features[place].Kind, rows.Count)
         );
         var sink = new ColumnSink(found);
         var key = new string?[rows.Keys.Count];

@@ -111,10 +111,9 @@ internal sealed class RequestJoin(
 
     private void Fill(TensorSignature input, ServedView view, ColumnBatch values, int rows)
     {
-        var feature = view.View.Features[view.View.PlaceOf(input.Feature!.Name)];
         var column = new InputColumn(
             new ModelInput(input),
-            new DatasetColumn { Name = feature.Name, Kind = feature.Kind }
+            view.View.ColumnOf(input.Feature!.Name)
         );
         List<CellNote> rejected = [];
         int[] all = [.. Enumerable.Range(0, rows)];
@@ -124,7 +123,9 @@ internal sealed class RequestJoin(
 
         if (tensors.TryGetValue(input.Name, out var sent))
             tensor = MissingElements.Fill(sent, tensor);
-        var missing = MissingElements.Of(tensor);
+        var missing = values.Vectors is null
+            ? MissingElements.Of(tensor)
+            : MissingVectors(values.Missing!, sent);
         _filled.Add((input, missing));
 
         // An unknown key gets the same value as in a file or a batch job.
@@ -142,6 +143,22 @@ internal sealed class RequestJoin(
             );
         }
         tensors[input.Name] = tensor;
+    }
+
+    /// <summary>Returns which rows got a vector of zeros, because neither the view nor the caller has one.</summary>
+    private static bool[] MissingVectors(bool[] notFound, InferenceTensor? sent)
+    {
+        if (sent is null)
+            return notFound;
+
+        var omitted = MissingElements.Of(sent);
+        return
+        [
+            .. notFound.Select(
+                (lacks, row) =>
+                    lacks && omitted.ElementAtOrDefault(row * (omitted.Length / notFound.Length))
+            ),
+        ];
     }
 
     private static string ColumnOf(TensorSignature input) => input.Column ?? input.Name;

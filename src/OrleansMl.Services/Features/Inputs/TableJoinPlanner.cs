@@ -83,7 +83,11 @@ internal sealed class TableJoinPlanner(
         {
             if (
                 _present.TryGetValue(feature.Column, out var place)
-                && (absentKey is not null || _read[place].Feature is not null)
+                && (
+                    absentKey is not null
+                    || _read[place].Feature is not null
+                    || _read[place].Kind is ColumnKind.Vector
+                )
             )
                 _features.Add(_read[place] with { Name = feature.Column });
             else
@@ -147,10 +151,9 @@ internal sealed class TableJoinPlanner(
     }
 
     private static DatasetColumn ColumnOf(InputSource feature, ResolvedFeatureView view) =>
-        new()
+        view.ColumnOf(feature.Feature!.Name) with
         {
             Name = feature.Column,
-            Kind = view.Features[view.PlaceOf(feature.Feature!.Name)].Kind,
             Nullable = true,
             Feature = feature.Feature,
         };

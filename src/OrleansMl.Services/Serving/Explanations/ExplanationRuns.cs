@@ -27,13 +27,13 @@ internal sealed class ExplanationRuns(
         {
             cancellationToken.ThrowIfCancellationRequested();
             var count = Math.Min(batch, masks.Count - begin);
+            bool[][] some = [.. masks.Skip(begin).Take(count)];
+            var inputs = rows.HasImages
+                ? await InputSplitters.OffPoolAsync(() => rows.Apply(some), cancellationToken)
+                : rows.Apply(some);
             var response = await predictor.PredictAsync(
                 version,
-                new InferenceRequest
-                {
-                    Inputs = rows.Apply([.. masks.Skip(begin).Take(count)]),
-                    Outputs = [output],
-                },
+                new InferenceRequest { Inputs = inputs, Outputs = [output] },
                 cancellationToken
             );
             try

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
@@ -8,7 +7,6 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Watching;
 using OrleansMl.Core.Watching.Explanations;
 using OrleansMl.Services.Serving.Prediction;
@@ -25,7 +23,8 @@ public sealed class ModelExplainer(
     ModelSignatures signatures,
     IExplanationReferences references,
     TreeExplainer trees,
-    IOptions<ExplanationOptions> options
+    IOptions<ExplanationOptions> options,
+    InputSplitters? splitters = null
 )
 {
     private const int MaxOrders = 10_000;
@@ -47,15 +46,25 @@ public sealed class ModelExplainer(
         var signature = await signatures.GetAsync(route.Version, cancellationToken);
         var output = Output(route.Version, signature, explain.Output, "explain.output");
         var classes = new ExplainedClasses(signature, output, explain);
-        PlayerMap[] maps = [.. request.Inputs.Select(i => PlayerMap.Of(i, Patch(explain)))];
-        var rows = Rows(request.Inputs);
-        CheckCost(rows, maps.Sum(map => map.Count), explain);
+        var splitter = splitters is null
+            ? InputSplitter.None
+            : await splitters.GetAsync(route.Version, signature, cancellationToken);
+        var (cut, rowMaps) =
+            splitter.Inputs.Count == 0
+                ? Split(request.Inputs, splitter, explain)
+                : await InputSplitters.OffPoolAsync(
+                    () => Split(request.Inputs, splitter, explain),
+                    cancellationToken
+                );
+        var rows = cut.Length;
         var profile =
             explain.Baseline == ExplanationBaseline.Mean
                 ? await references.GetAsync(route.Version, route.Snapshot, cancellationToken)
                 : null;
-        var cut = request.Inputs.Select(RowPerturbation.Rows).ToArray();
-        var batch = signature.Inputs.All(i => i.Shape is [-1, ..]) ? options.Value.BatchRows : 1;
+
+        var batch = signature.Inputs.All(i => i.Shape is [-1, ..])
+            ? Math.Min(options.Value.BatchRows, splitter.MaxBatchRows)
+            : 1;
         var exact =
             explain.Method == ExplanationMethod.Shapley
                 ? await trees.GetAsync(route.Version, cancellationToken)
@@ -70,20 +79,15 @@ public sealed class ModelExplainer(
         var results = new (AttributionResult Result, int Target)[rows];
         for (var r = 0; r < rows; r++)
         {
-            InferenceTensor[] row =
-            [
-                .. request.Inputs.Select(
-                    (input, i) =>
-                        input with
-                        {
-                            Shape = [1, .. input.Shape.Skip(1)],
-                            Data = cut[i][r],
-                        }
-                ),
-            ];
+            var (row, maps) = (cut[r], rowMaps[r]);
             ReadOnlyMemory<byte>[] other =
             [
-                .. row.Select(input => BaselineRows.Of(input, explain.Baseline, profile)),
+                .. row.Select(
+                    (input, i) =>
+                        maps[i].Parts is not null
+                            ? default
+                            : BaselineRows.Of(input, explain.Baseline, profile)
+                ),
             ];
             if (exact is not null)
             {
@@ -126,7 +130,7 @@ public sealed class ModelExplainer(
             && signature.Outputs.Any(o => o.Name == output && o.Datatype == "FP64");
         InferenceTensor[] outputs =
         [
-            .. Outputs(signature, request.Inputs, maps, results, isLarge),
+            .. ExplanationOutputs.Of(signature, request.Inputs, rowMaps, results, isLarge),
             .. classes.Outputs([.. results.Select(explained => explained.Target)]),
         ];
         return outputs;
@@ -138,6 +142,51 @@ public sealed class ModelExplainer(
         var players = inputs.Sum(input => PlayerMap.Of(input, Patch(explain)).Count);
         var each = Math.Max(1, EvaluationsPerRow(players, explain));
         return (int)Math.Max(1, options.Value.MaxEvaluations / each);
+    }
+
+    /// <summary>Cuts a request into rows, finds the players of each row, and checks the cost.</summary>
+    private (InferenceTensor[][] Rows, PlayerMap[][] Maps) Split(
+        IReadOnlyList<InferenceTensor> inputs,
+        InputSplitter splitter,
+        ExplanationRequest explain
+    )
+    {
+        PlayerMap[] whole = [.. inputs.Select(input => PlayerMap.Of(input, Patch(explain)))];
+        var count = Rows(inputs);
+        CheckCost(count, whole.Sum(map => map.Count), splitter.Cost, explain);
+        if (splitter.HasEncoders && explain.Method is ExplanationMethod.Shapley)
+            throw new InvalidInputException(
+                "explain: exact Shapley values are not available for the regions of an image file or the words of a text. Use the method 'occlusion' or 'shapley-sampling'."
+            );
+
+        var cut = inputs.Select(RowPerturbation.Rows).ToArray();
+        var (rows, maps) = (new InferenceTensor[count][], new PlayerMap[count][]);
+        for (var r = 0; r < count; r++)
+        {
+            rows[r] =
+            [
+                .. inputs.Select(
+                    (input, i) =>
+                        input with
+                        {
+                            Shape = [1, .. input.Shape.Skip(1)],
+                            Data = cut[i][r],
+                        }
+                ),
+            ];
+            maps[r] =
+            [
+                .. rows[r]
+                    .Select(
+                        (input, i) =>
+                            splitter.Split(input, explain) is { } parts
+                                ? PlayerMap.Of(parts)
+                                : whole[i]
+                    ),
+            ];
+            CheckCost(count, maps[r].Sum(map => map.Count), splitter.Cost, explain);
+        }
+        return (rows, maps);
     }
 
     private static long EvaluationsPerRow(int players, ExplanationRequest explain) =>
@@ -209,7 +258,7 @@ public sealed class ModelExplainer(
             );
     }
 
-    private void CheckCost(int rows, int players, ExplanationRequest explain)
+    private void CheckCost(int rows, int players, int cost, ExplanationRequest explain)
     {
         var limits = options.Value;
         if (!Enum.IsDefined(explain.Method) || !Enum.IsDefined(explain.Baseline))
@@ -225,80 +274,13 @@ public sealed class ModelExplainer(
                 $"explain: expected at most {limits.MaxPlayers} features per row ({ExplanationOptions.Section}:{nameof(limits.MaxPlayers)}), got {players}. Each tensor element or image patch counts as a feature. To reduce the count, increase the patch size."
             );
         var each = EvaluationsPerRow(players, explain);
+        if (cost > 1 && rows * each > limits.MaxEvaluations / cost)
+            throw new InvalidInputException(
+                $"explain: the request needs at least {rows * each} predictions, but the limit for this model's image files or texts is {limits.MaxEvaluations / cost} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)} divided by {cost}). Use fewer rows, fewer 'samples', a larger 'patch' or the method 'occlusion'."
+            );
         if (rows * each > limits.MaxEvaluations)
             throw new InvalidInputException(
                 $"explain: the request needs {rows * each} model evaluations, but the limit is {limits.MaxEvaluations} ({ExplanationOptions.Section}:{nameof(limits.MaxEvaluations)}). The request has {rows} rows, each with {players} features to explain. Use fewer rows or fewer 'samples'. For images, a larger 'patch' size gives fewer features."
             );
     }
-
-    private static InferenceTensor[] Outputs(
-        ModelSignature signature,
-        IReadOnlyList<InferenceTensor> inputs,
-        PlayerMap[] maps,
-        (AttributionResult Result, int Target)[] rows,
-        bool isLarge
-    )
-    {
-        var outputs = new List<InferenceTensor>();
-        var first = 0;
-        for (var i = 0; i < maps.Length; i++)
-        {
-            var count = maps[i].Count;
-            var begin = first;
-            var contributions = Floats(
-                inputs[i].Name,
-                [rows.Length, .. maps[i].Shape],
-                rows.SelectMany(r => r.Result.Contributions.Skip(begin).Take(count))
-            );
-            outputs.AddRange(
-                PackedInputs
-                    .Unpack(signature, contributions)
-                    .Select(column => column with { Name = $"explanation_{column.Name}" })
-            );
-            first += count;
-        }
-        outputs.Add(
-            Predictions("explanation_value", [.. rows.Select(r => r.Result.Value)], isLarge)
-        );
-        outputs.Add(Predictions("explanation_base", [.. rows.Select(r => r.Result.Base)], isLarge));
-        outputs.Add(
-            new InferenceTensor
-            {
-                Name = "explanation_target",
-                Datatype = "INT64",
-                Shape = [rows.Length],
-                Data = MemoryMarshal
-                    .AsBytes<long>(rows.Select(r => (long)r.Target).ToArray())
-                    .ToArray(),
-            }
-        );
-        return [.. outputs];
-    }
-
-    private static InferenceTensor Predictions(string name, double[] values, bool isLarge)
-    {
-        var tensor = Floats(name, [values.Length], values);
-        return isLarge
-            ? tensor with
-            {
-                Datatype = "FP64",
-                Data = MemoryMarshal.AsBytes<double>(values).ToArray(),
-            }
-            : tensor;
-    }
-
-    private static InferenceTensor Floats(
-        string name,
-        IReadOnlyList<long> shape,
-        IEnumerable<double> values
-    ) =>
-        new()
-        {
-            Name = name,
-            Datatype = "FP32",
-            Shape = shape,
-            Data = MemoryMarshal
-                .AsBytes<float>(values.Select(value => (float)value).ToArray())
-                .ToArray(),
-        };
 }

@@ -54,6 +54,12 @@ public sealed class ShapExplainer(
     )
     {
         ArgumentNullException.ThrowIfNull(request);
+        ArgumentNullException.ThrowIfNull(signature);
+        if (signature.Inputs.Any(input => input.Preprocessed))
+            throw new InvalidInputException(
+                $"{version} takes image files or runs a text encoder, which is too slow for SHAP values against background rows. To explain regions and words, predict with 'parameters.explain' (oml predict --explain occlusion)."
+            );
+
         var table = new FeatureTable(signature, rows);
         var output = ModelExplainer.Output(version, signature, request.Output, "output");
         if (table.Rows - count > MaxBackground)
