@@ -22,6 +22,10 @@ internal sealed class FileContent : HttpContent
     public static long LengthOf(string path)
     {
         var file = new FileInfo(path);
+
+        // A symbolic link, as in Hugging Face's cache, reports its own length instead of the file's.
+        if (file.Exists && file.ResolveLinkTarget(returnFinalTarget: true) is FileInfo target)
+            file = target;
         return file.Exists
             ? file.Length
             : throw new FileNotFoundException($"'{path}' is not a file.", path);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Client.Models;
+using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Cli.Models;
 
@@ -8,12 +9,23 @@ internal static class ModelFileCommands
 {
     public static Command Import()
     {
-        var command = new Command("import", "Import an ONNX file as a model's next version.");
+        var command = new Command(
+            "import",
+            "Import an ONNX file or a Hugging Face model as a model's next version."
+        );
         var model = command.Argument<string>("MODEL", "The name of a new or existing model.");
         var files = command.Argument<string[]>(
             "FILE",
-            "The ONNX file and its external weight files, if any (model.onnx.data).",
+            "The ONNX file and its external weight files, if any (model.onnx.data). Alternatively, a Hugging Face model folder or hf://ORG/REPO[@REVISION], which is imported with its preprocessing.",
             arity: ArgumentArity.OneOrMore
+        );
+        var preprocessing = command.Option<string?>(
+            "--preprocessing FILE",
+            "A YAML file that describes how images are resized and normalized, or how texts are tokenized and pooled. The model then takes image files or plain text."
+        );
+        var onnxFile = command.Option<string?>(
+            "--onnx-file PATH",
+            "The ONNX file to take from a folder or repository. Default: onnx/model.onnx, model.onnx or the only ONNX file."
         );
         var columns = command.Option<string?>(
             "--columns A,B,…|FILE",
@@ -56,6 +68,8 @@ internal static class ModelFileCommands
             "oml model import churn churn.onnx --columns age,visits,fee --target churned",
             "oml model import pets pets.onnx --labels cat,dog",
             "oml model import resnet resnet50.onnx --labels imagenet-classes.txt",
+            "oml model import minilm hf://sentence-transformers/all-MiniLM-L6-v2",
+            "oml model import resnet resnet18.onnx --preprocessing resnet18.yaml",
             "oml model import large large.onnx large.onnx.data --sample request.json",
             "oml model import prices prices.onnx --task regression"
         );
@@ -72,6 +86,10 @@ internal static class ModelFileCommands
                 new ModelImportOptions
                 {
                     WeightPaths = weights,
+                    PreprocessingPath = session.Get(preprocessing),
+                    OnnxFile = session.Get(onnxFile),
+                    HubEndpoint = session.Environment.Variable("HF_ENDPOINT"),
+                    HubToken = session.Environment.Variable("HF_TOKEN"),
                     ClassLabels = isFile ? [] : Split(names),
                     ClassLabelsPath = isFile ? names : null,
                     Columns = hasColumnFile ? [] : Split(columnNames),
@@ -87,7 +105,15 @@ internal static class ModelFileCommands
                 cancellationToken: session.Stopping
             );
             session.Result(version, () => ModelText.Show(session, version));
-            if (version.Signature.Task == "unknown" && session.Get(task) is null && !session.Json)
+            if (Encoders.InputOf(version.Signature) is not null && !session.Json)
+                session.Line(
+                    $"note: to train on this model, give an input feature 'encoder: {{ type: pretrained, model: {version.Id.Name} }}'"
+                );
+            else if (
+                version.Signature.Task == "unknown"
+                && session.Get(task) is null
+                && !session.Json
+            )
                 session.Line("note: to record the model's task, import it with --task or --labels");
             if (
                 version.Signature.Inputs is [{ Columns: null, Shape: [< 0, > 1 and var width] }]

@@ -45,6 +45,21 @@ public sealed record ModelImportOptions
     public IReadOnlyList<string> WeightPaths { get; init; } = [];
 
     /// <summary>
+    /// The path of a YAML file that describes the preprocessing of an image or text model. Its keys take precedence over the files of a
+    /// model folder. With an ONNX file instead of a folder, list <c>tokenizer.json</c> or <c>vocab.txt</c> in <see cref="WeightPaths"/>.
+    /// </summary>
+    public string? PreprocessingPath { get; init; }
+
+    /// <summary>The ONNX file to take from a folder or Hub repository. The default is <c>onnx/model.onnx</c>, <c>model.onnx</c> or the only ONNX file.</summary>
+    public string? OnnxFile { get; init; }
+
+    /// <summary>The address of the Hugging Face Hub or a mirror. The default is the environment variable <c>HF_ENDPOINT</c>, or else the public Hub.</summary>
+    public string? HubEndpoint { get; init; }
+
+    /// <summary>The access token for a private or gated model, which is sent only to the Hub. The default is the environment variable <c>HF_TOKEN</c>.</summary>
+    public string? HubToken { get; init; }
+
+    /// <summary>
     /// The names of the inputs that may have missing values (NaN in a tensor, null in JSON). The name <c>all</c> selects every input that
     /// supports missing values. By default, the import detects which inputs can handle missing values, for example the inputs of a tree model.
     /// </summary>

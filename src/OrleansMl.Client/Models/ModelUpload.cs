@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansMl.Contracts;
 
 namespace OrleansMl.Client.Models;
 
@@ -6,22 +7,47 @@ namespace OrleansMl.Client.Models;
 internal sealed class ModelUpload
 {
     private readonly (string Path, long Length)[] _files;
+    private readonly Dictionary<string, string> _configuration = new(StringComparer.Ordinal);
     private readonly ModelImportOptions _options;
     private readonly IProgress<long>? _sent;
 
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
     public ModelUpload(string path, ModelImportOptions options, IProgress<long>? sent)
     {
-        _files =
-        [
-            .. new[] { path }
-                .Concat(options.WeightPaths)
-                .Select(file => (file, FileContent.LengthOf(file))),
-        ];
+        List<string> files = [path];
+        if (Directory.Exists(path))
+        {
+            var folder = ModelFolder.Read(path, options.OnnxFile);
+            files = [.. folder.Graph.Select(name => Path.Combine(path, name))];
+            foreach (var name in folder.Configuration)
+                _configuration[ModelFolder.PartOf(name)] = Path.Combine(path, name);
+        }
+        else if (options.OnnxFile is not null)
+            throw new InvalidInputException(
+                $"--onnx-file chooses a file in a folder, but '{path}' is not a folder."
+            );
+
+        if (options.PreprocessingPath is { } preprocessing)
+            _configuration["preprocessing"] = preprocessing;
+        foreach (var file in options.WeightPaths)
+        {
+            // A plain list of files, such as 'folder/*', imports the graph with its own inputs.
+            if (_configuration.Count > 0 && ModelFolder.IsConfiguration(Path.GetFileName(file)))
+                _configuration[Path.GetFileName(file)] = file;
+            else
+                files.Add(file);
+        }
+
+        _files = [.. files.Select(file => (file, FileContent.LengthOf(file)))];
         _options = options;
         _sent = sent;
         foreach (
-            var other in new[] { options.ClassLabelsPath, options.ColumnsPath, options.SamplePath }
+            var other in new[]
+            {
+                options.ClassLabelsPath,
+                options.ColumnsPath,
+                options.SamplePath,
+            }.Concat(_configuration.Values)
         )
         {
             if (other is not null)
@@ -35,6 +61,7 @@ internal sealed class ModelUpload
         var total = 0L;
         if (
             _files.Length == 1
+            && _configuration.Count == 0
             && _options
                 is {
                     ClassLabels: [],
@@ -50,6 +77,10 @@ internal sealed class ModelUpload
         AddNames(body, "columns", _options.ColumnsPath, _options.Columns);
         if (_options.SamplePath is { } sample)
             body.Add(new ByteArrayContent(File.ReadAllBytes(sample)), "sample");
+
+        // Without a filename, an older silo rejects these parts instead of ignoring them.
+        foreach (var (part, path) in _configuration)
+            body.Add(new ByteArrayContent(File.ReadAllBytes(path)), part);
         foreach (var file in _files)
             body.Add(Content(file), "file", Path.GetFileName(file.Path));
         return body;

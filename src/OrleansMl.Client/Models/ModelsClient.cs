@@ -187,11 +187,13 @@ public sealed class ModelsClient : IModelsClient
 
     /// <summary>Uploads an external ONNX file and registers it as a version. The model is loaded and run once before the method returns.</summary>
     /// <param name="model">The name of a new or existing model.</param>
-    /// <param name="path">The path of the ONNX file, which is streamed to the cluster.</param>
+    /// <param name="path">An ONNX file, a Hugging Face model folder, or <c>hf://ORG/REPO[@REVISION]</c>. The last two include the preprocessing.</param>
     /// <param name="options">Import options, such as class labels, external weight files and a sample request.</param>
     /// <param name="sent">Receives the number of bytes sent so far.</param>
     /// <param name="cancellationToken">Cancels the upload, but the version may already have been registered.</param>
     /// <exception cref="FileNotFoundException">A file does not exist.</exception>
+    /// <exception cref="Contracts.InvalidInputException">The folder or repository has no ONNX file, or the repository does not exist.</exception>
+    /// <exception cref="IOException">The download from the Hub failed.</exception>
     /// <exception cref="OrleansMlException">The file is not an ONNX model or can't be loaded (<c>invalid_input</c>), or the cluster did not respond.</exception>
     public Task<ModelVersionSnapshot> ImportAsync(
         string model,
@@ -202,6 +204,9 @@ public sealed class ModelsClient : IModelsClient
     )
     {
         options ??= new ModelImportOptions();
+        if (path.StartsWith(HuggingFaceHub.Scheme, StringComparison.Ordinal))
+            return DownloadAndImportAsync();
+
         var upload = new ModelUpload(path, options, sent);
         var target = Path(model).Add("import");
         foreach (var input in options.Missing)
@@ -211,7 +216,7 @@ public sealed class ModelsClient : IModelsClient
             .With("target", options.Target)
             .With("positiveClass", options.PositiveClass)
             .With("dataset", options.Dataset)
-            .With("source", options.Source ?? System.IO.Path.GetFileName(path))
+            .With("source", options.Source ?? new DirectoryInfo(path).Name)
             .With("commandId", options.CommandId ?? CommandId.New(_transport.Options.TimeProvider));
         return _transport.SendAsync<ModelVersionSnapshot>(
             target.Call(HttpMethod.Post) with
@@ -221,6 +226,32 @@ public sealed class ModelsClient : IModelsClient
             },
             cancellationToken
         );
+
+        async Task<ModelVersionSnapshot> DownloadAndImportAsync()
+        {
+            using var hub = new HuggingFaceHub(path, options, _transport.Options);
+            var folder = Directory.CreateTempSubdirectory("oml-model-").FullName;
+            try
+            {
+                var source = await hub.DownloadAsync(folder, cancellationToken)
+                    .ConfigureAwait(false);
+                return await ImportAsync(
+                        model,
+                        folder,
+                        options with
+                        {
+                            Source = options.Source ?? source,
+                        },
+                        sent,
+                        cancellationToken
+                    )
+                    .ConfigureAwait(false);
+            }
+            finally
+            {
+                Directory.Delete(folder, recursive: true);
+            }
+        }
     }
 
     /// <summary>Downloads a version's file. The target file is written atomically, after its SHA-256 is verified.</summary>

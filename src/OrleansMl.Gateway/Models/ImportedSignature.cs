@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Importing;
 using OrleansMl.Core.Serving.Rows;
 
 namespace OrleansMl.Gateway.Models;
@@ -13,6 +14,7 @@ internal static class ImportedSignature
     /// <exception cref="InvalidInputException">It doesn't fit the model.</exception>
     public static ModelSignature Of(ModelSignature signature, ModelImportOptions options)
     {
+        signature = PretrainedImport.WithAuxiliaryEmbedding(signature);
         signature = ImportedTable.WithColumns(WithClasses(signature, options), options.Columns);
         signature = ImportedTable.WithTarget(signature, options.Target);
         if (options.PositiveClass is { } positive)
@@ -82,7 +84,8 @@ internal static class ImportedSignature
         if (
             labels > 0
             && signature.Outputs.All(output =>
-                output.Shape.Count > 0 && output.Shape[^1] >= 0 && output.Shape[^1] != labels
+                output.Auxiliary
+                || (output.Shape.Count > 0 && output.Shape[^1] >= 0 && output.Shape[^1] != labels)
             )
         )
             throw new InvalidInputException(

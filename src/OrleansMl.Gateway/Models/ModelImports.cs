@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Importing;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
@@ -66,6 +67,12 @@ internal sealed class ModelImports(
                 "Models with column names, a target or a graph that must be rewritten",
                 cancellationToken
             );
+        if (inputs.Any(input => input.Preprocessed))
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since030,
+                "Models that take image files or tokenize text",
+                cancellationToken
+            );
 
         registration = registration with
         {
@@ -108,8 +115,7 @@ internal sealed class ModelImports(
 
         ReadOnlyMemory<byte> Score()
         {
-            var read = Read(upload, target, isUpgraded);
-            var signature = SignatureOf(read, options, isUpgraded);
+            var (read, signature) = Read(upload, target, options, isUpgraded);
             using var session = engine.Load(read.Path, signature);
             var response = new InferenceResponse
             {
@@ -124,18 +130,46 @@ internal sealed class ModelImports(
         }
     }
 
-    // Silos of release 0.2.0 serve only the signature that the file declares.
-    private static ModelSignature SignatureOf(
-        ForeignModel read,
+    private (ForeignModel Model, ModelSignature Signature) Read(
+        ModelUpload upload,
+        string target,
         ModelImportOptions options,
         bool isUpgraded
-    ) => ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options);
-
-    private ForeignModel Read(ModelUpload upload, string target, bool isUpgraded)
+    )
     {
-        // Silos of release 0.2.0 do not know rewritten graphs.
+        var configuration = upload.Configuration is { } files
+            ? new ModelConfiguration(files)
+            : null;
         var read = engine.Read(upload.Files, target);
-        return isUpgraded ? read : read.FixedBatch ?? read;
+
+        // Silos of release 0.2.0 do not know rewritten graphs, and serve only the signature that the file declares.
+        read = isUpgraded ? read : read.FixedBatch ?? read;
+        if (configuration is not null)
+        {
+            (read, var labels) = new PretrainedImport(engine, File.OpenRead, File.Create).Wrap(
+                read,
+                configuration,
+                options.Task,
+                $"{target}.wrapped"
+            );
+            if (labels.Count > 0 && options.Labels.Count == 0)
+                options = options with
+                {
+                    Labels = labels,
+                    Task = options.Task == "unknown" ? "classification" : options.Task,
+                };
+            else if (
+                !labels.SequenceEqual(options.Labels)
+                && labels.ToHashSet().SetEquals(options.Labels)
+            )
+                throw new InvalidInputException(
+                    "The labels are those of id2label in config.json, but in another order, which would swap the classes. Omit the labels."
+                );
+        }
+        return (
+            read,
+            ImportedSignature.Of((isUpgraded ? read.Measured : null) ?? read.Signature, options)
+        );
     }
 
     private async Task<ArtifactId> StoreAsync(string path, CancellationToken cancellationToken)
@@ -152,11 +186,19 @@ internal sealed class ModelImports(
         bool isUpgraded
     )
     {
-        var read = Read(upload, target, isUpgraded);
-        var signature = SignatureOf(read, options, isUpgraded);
+        var (read, signature) = Read(upload, target, options, isUpgraded);
         using var session = engine.Load(read.Path, signature);
         var sample = upload.Sample is { } json ? RunSample(model, session, json).Inputs : null;
         List<string> notes = [.. read.Notes];
+        if (
+            upload.Files.FirstOrDefault(file =>
+                file.Name is "tokenizer.json" or "vocab.txt" or "preprocessor_config.json"
+            ) is
+            { } unused
+        )
+            notes.Add(
+                $"{unused.Name} was not used. For a model that takes plain text or image files, import its folder instead of a list of files. Over HTTP, name the part '{unused.Name}'."
+            );
         if (!isUpgraded && read.Measured is { RowByRow: true } or { ClassLabels.Count: > 0 })
             notes.Add(
                 "A cluster upgrade is in progress, so the model was imported without its class labels. If the model has a fixed batch size, requests must use that size. Import the model again after 'oml upgrade finish'."

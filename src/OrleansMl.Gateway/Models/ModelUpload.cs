@@ -14,4 +14,7 @@ internal sealed record ModelUpload(
 {
     /// <summary>The part <c>columns</c>; null: there was none.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
+
+    /// <summary>The texts of the parts that describe the preprocessing, by name; null if there are none.</summary>
+    public IReadOnlyDictionary<string, string>? Configuration { get; init; }
 }

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
+using OrleansMl.Core.Importing;
 using OrleansMl.Core.Serving;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
@@ -44,6 +45,8 @@ internal static class ModelUploads
         IReadOnlyList<string>? columns = null;
         byte[]? sample = null;
         long total = 0;
+        Dictionary<string, string>? configuration = null;
+        long configurationBytes = 0;
         if (isMultipart)
             await MultipartParts.ReadAsync(context, ReadPartAsync);
         else
@@ -51,7 +54,11 @@ internal static class ModelUploads
         if (!isMultipart && total == 0)
             throw RequestException.Invalid("The body is empty: expected an ONNX file.");
         return files.Count > 0
-            ? new ModelUpload(ModelFirst(files), labels, sample) { Columns = columns }
+            ? new ModelUpload(ModelFirst(files), labels, sample)
+            {
+                Columns = columns,
+                Configuration = configuration,
+            }
             : throw RequestException.Invalid(
                 "The upload contains no model. Send the ONNX file as a multipart part with a filename."
             );
@@ -85,20 +92,53 @@ internal static class ModelUploads
                 else
                     columns = ClassLabelText.Read(text, part);
             }
+            else if (ModelConfiguration.Includes(part))
+            {
+                await AddConfigurationAsync(part, section.Body);
+            }
             else if (disposition is not null && disposition.IsFileDisposition())
             {
-                if (files.Count == limits.MaxUploadFiles)
-                    throw RequestException.Invalid(
-                        $"The upload exceeds the limit of {limits.MaxUploadFiles} files ({GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)})."
-                    );
+                CheckFileCount();
                 await AddAsync(MultipartParts.FileName(disposition), section.Body);
             }
             else
             {
                 throw RequestException.Invalid(
-                    $"The part '{part}' has no filename. Send each model file with a filename. Any other part must be named '{LabelsPart}', '{ColumnsPart}' or '{SamplePart}'."
+                    $"The part '{part}' has no filename. Send each model file with a filename. Any other part must be named '{LabelsPart}', '{ColumnsPart}' or '{SamplePart}'. Preprocessing goes in a part named '{ModelConfiguration.DocumentName}', or in parts named after a model folder's files, such as 'tokenizer.json'."
                 );
             }
+        }
+
+        void CheckFileCount()
+        {
+            if (files.Count + (configuration?.Count ?? 0) == limits.MaxUploadFiles)
+                throw RequestException.Invalid(
+                    $"The upload exceeds the limit of {limits.MaxUploadFiles} files ({GatewayOptions.Section}:{nameof(limits.MaxUploadFiles)})."
+                );
+        }
+
+        async Task AddConfigurationAsync(string part, Stream body)
+        {
+            CheckFileCount();
+            var path = folder.NextFile();
+            configurationBytes += await SpooledCopy.ToFileAsync(
+                body,
+                path,
+                spool,
+                ModelConfiguration.MaxBytes - configurationBytes,
+                () =>
+                    RequestException.Invalid(
+                        $"With '{part}', the tokenizer and configuration files exceed their limit of {ModelConfiguration.MaxBytes >> 20} MiB."
+                    ),
+                context.RequestAborted
+            );
+            var text = await File.ReadAllTextAsync(path, context.RequestAborted);
+            if (text.StartsWith("version https://git-lfs", StringComparison.Ordinal))
+                throw RequestException.Invalid(
+                    $"{part} is a Git LFS pointer. Run 'git lfs pull' in the model's folder."
+                );
+            if (!(configuration ??= []).TryAdd(part, text))
+                throw RequestException.Invalid($"The part '{part}' was sent twice.");
         }
 
         async Task AddAsync(string file, Stream body)

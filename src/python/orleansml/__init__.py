@@ -66,6 +66,7 @@ get_run = _default.get_run
 compare_runs = _default.compare_runs
 load_weights = _default.load_weights
 deploy = _default.deploy
+import_model = _default.import_model
 predict = _default.predict
 report_outcomes = _default.report_outcomes
 get_model = _default.get_model
@@ -133,6 +134,7 @@ __all__ = [
     "get_run",
     "get_task",
     "import_dataset",
+    "import_model",
     "lift_dataset_privacy",
     "list_datasets",
     "list_models",

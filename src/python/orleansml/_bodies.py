@@ -54,7 +54,7 @@ def document_body(document: Document) -> Body:
 
 
 def multipart(fields: Mapping[str, object], files: Mapping[str, bytes | Path]) -> Body:
-    """Returns a form with JSON fields, followed by files."""
+    """Returns a form with fields, as JSON unless they are bytes, followed by files."""
     boundary = uuid.uuid4().hex
     pieces: list[bytes | Path] = []
 
@@ -63,7 +63,7 @@ def multipart(fields: Mapping[str, object], files: Mapping[str, bytes | Path]) -
         pieces.extend([head.encode(), content, b"\r\n"])
 
     for name, value in fields.items():
-        add(f'name="{name}"', to_json(value))
+        add(f'name="{name}"', value if isinstance(value, bytes) else to_json(value))
     for name, content in files.items():
         safe_name = "".join(c if c.isprintable() and c not in '"\\' else "_" for c in name)
         add(f'name="file"; filename="{safe_name}"', content)

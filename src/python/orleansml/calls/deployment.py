@@ -1,8 +1,9 @@
+import os
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
-from .. import _instances, weights
-from .._bodies import given, multipart
+from .. import _instances, _model_files, weights
+from .._bodies import Document, document_body, given, multipart
 from .._transport import TRANSFER_TIMEOUT, Json, api, new_id
 from .._warnings import warn
 from ..dataset import Dataset
@@ -81,6 +82,38 @@ class DeploymentCalls(ModelCalls):
                 DeploymentWarning,
             )
         return version
+
+    def import_model(
+        self,
+        name: str,
+        source: str | os.PathLike[str],
+        *,
+        preprocessing: Document | None = None,
+        onnx_file: str | None = None,
+        classes: Sequence[str] | None = None,
+        target: str | None = None,
+    ) -> ModelVersion:
+        """Registers an ONNX file, a Hugging Face model folder or "hf://ORG/REPO[@REVISION]" as the next version.
+
+        A folder or repository includes its preprocessing, so the version takes image files or plain text. Downloads
+        use HF_ENDPOINT and HF_TOKEN. `preprocessing` describes or overrides the steps, as a dict, YAML text or path.
+        `onnx_file` chooses one of a folder's ONNX files. `classes` names a classifier's classes in index order, and
+        `target` its ground-truth column. Each assumption of the import is reported as a DeploymentWarning.
+        """
+        fields = given(labels=classes)
+        if preprocessing is not None:
+            fields["preprocessing"] = b"".join(document_body(preprocessing).chunks())
+
+        with _model_files.located(os.fspath(source), onnx_file) as (path, origin):
+            files, configuration = _model_files.read(path, onnx_file)
+            body = multipart(fields | configuration, files)
+            options = given(commandId=new_id(), source=origin, target=target)
+            registered = self._transport.send("POST", api("models", name, "import"), body, **options)
+
+        for note in registered.get("notes", []):
+            if note.startswith("Assumed"):
+                warn(note, DeploymentWarning)
+        return ModelVersion(self._transport, registered)
 
     def load_weights(self, model: Model, module: Any, *, strict: bool = True) -> weights.LoadedWeights:
         """Copies a version's parameters and running statistics into a PyTorch module, by their `state_dict` names.

@@ -1,0 +1,133 @@
+"""Finds the files that an import needs, in a model folder or on the Hugging Face Hub."""
+
+import hashlib
+import http.client
+import json
+import os
+import re
+import shutil
+import tempfile
+import urllib.error
+import urllib.request
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from posixpath import basename, dirname
+from typing import Any
+from urllib.parse import quote, urlsplit
+
+from .errors import InvalidInputError, UnavailableError
+
+_CONFIGURATION = re.compile(
+    r"(added_tokens|config|config_sentence_transformers|modules|preprocessor_config|sentence_bert_config"
+    r"|special_tokens_map|tokenizer|tokenizer_config|.*_Pooling/config)\.json|vocab\.txt"
+)
+_ADDRESS = re.compile(r"hf://(\w[\w.-]*/\w[\w.-]*)/?(?:@(\w\S*))?")
+# No segment starts with a dot, so a listed file cannot be written outside the folder.
+_RELATIVE_PATH = re.compile(r"\w[\w .+-]*(/\w[\w .+-]*)*")
+_MAX_BYTES = 2**31
+_TIMEOUT = 60
+
+
+@contextmanager
+def located(source: str, onnx_file: str | None) -> Iterator[tuple[Path, str]]:
+    """Yields a model's local path and its origin. A download is deleted afterwards."""
+    if not source.startswith("hf://"):
+        yield Path(source), Path(source).absolute().name
+        return
+    with tempfile.TemporaryDirectory(prefix="oml-model-") as folder:
+        try:
+            origin = _download(source, onnx_file, Path(folder))
+        except (OSError, http.client.HTTPException, json.JSONDecodeError, KeyError) as error:
+            if isinstance(error, urllib.error.HTTPError) and error.code in (401, 403, 404):
+                raise InvalidInputError(
+                    f"{source} was not found or is not accessible (HTTP {error.code}). Check the name and revision. "
+                    "For a private or gated model, set HF_TOKEN to a token that can read it."
+                ) from error
+            raise UnavailableError(
+                f"{source} could not be downloaded: {error}. "
+                "Try again, set HF_ENDPOINT to a mirror, or import a local copy of the folder."
+            ) from error
+        yield Path(folder), origin
+
+
+def read(path: Path, onnx_file: str | None) -> tuple[dict[str, Path], dict[str, bytes]]:
+    """Returns the graph's files and the contents of the configuration files, by the names of their parts."""
+    if path.is_dir():
+        names = [file.relative_to(path).as_posix() for depth in ("*", "*/*", "*/*/*") for file in path.glob(depth)]
+        graph, configuration = _select(str(path), names, onnx_file)
+        contents = {part: (path / name).read_bytes() for part, name in configuration.items()}
+        return {basename(name): path / name for name in graph}, contents
+    if onnx_file is not None or not path.is_file():
+        raise InvalidInputError(f"'{path}' is not a {'file or ' if onnx_file is None else ''}folder.")
+    return {name: path.parent / name for name in _with_weights(path.name, os.listdir(path.parent))}, {}
+
+
+def _with_weights(graph: str, names: Collection[str]) -> list[str]:
+    return [graph, *(name for name in names if name != graph and name.startswith(graph))]
+
+
+def _select(source: str, names: Collection[str], graph: str | None) -> tuple[list[str], dict[str, str]]:
+    graphs = sorted(name for name in names if name.lower().endswith(".onnx"))
+    if not graphs:
+        raise InvalidInputError(
+            f"{source} has no ONNX file; safetensors hold weights without a graph. Convert the model with 'optimum-cli "
+            f"export onnx --model {source.removeprefix('hf://')} FOLDER' (pip install optimum-onnx), and import FOLDER."
+        )
+    usual = "onnx/model.onnx" if "onnx/model.onnx" in graphs else "model.onnx"
+    graph = graph or (graphs[0] if len(graphs) == 1 else usual)
+    if graph not in graphs:
+        raise InvalidInputError(f"{source} has no {graph}. Choose one with onnx_file: {', '.join(graphs[:20])}.")
+
+    # Some repositories keep the tokenizer only next to the graph.
+    parts = {basename(name): name for name in names if dirname(name) == dirname(graph)} | {name: name for name in names}
+    return _with_weights(graph, names), {part: name for part, name in parts.items() if _CONFIGURATION.fullmatch(part)}
+
+
+class _Token(urllib.request.BaseHandler):
+    """Authorizes requests to the Hub, also after a redirect, but not those to its CDN."""
+
+    def __init__(self, endpoint: str) -> None:
+        self._origin = urlsplit(endpoint)[:2]
+
+    def http_request(self, request: urllib.request.Request) -> urllib.request.Request:
+        if (token := os.environ.get("HF_TOKEN", "").strip()) and urlsplit(request.full_url)[:2] == self._origin:
+            request.add_unredirected_header("Authorization", f"Bearer {token}")
+        return request
+
+    https_request = http_request
+
+
+def _download(source: str, onnx_file: str | None, folder: Path) -> str:
+    if (address := _ADDRESS.fullmatch(source)) is None:
+        raise InvalidInputError(f"Expected hf://ORG/REPO or hf://ORG/REPO@REVISION, got '{source}'.")
+    endpoint = (os.environ.get("HF_ENDPOINT") or "https://huggingface.co").rstrip("/")
+    if urlsplit(endpoint).scheme not in ("http", "https"):
+        raise InvalidInputError(f"HF_ENDPOINT: expected an http or https address, got '{endpoint}'.")
+
+    repository, revision = quote(address[1]), quote(address[2] or "main", safe="")
+    opener = urllib.request.build_opener(_Token(endpoint))
+    with opener.open(f"{endpoint}/api/models/{repository}/revision/{revision}?blobs=true", timeout=_TIMEOUT) as body:
+        listing = json.load(body)
+    files = {file["rfilename"]: file for file in listing["siblings"] if _RELATIVE_PATH.fullmatch(file["rfilename"])}
+    graph, configuration = _select(f"hf://{repository}", files, onnx_file)
+    needed = [*configuration.values(), *graph]
+    if sum(files[name].get("size", 0) for name in needed) >= _MAX_BYTES:
+        raise InvalidInputError(f"{source}: {graph[0]} exceeds 2 GiB. Choose a smaller variant with onnx_file.")
+
+    for name in needed:
+        path = folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        url = f"{endpoint}/{repository}/resolve/{quote(listing['sha'])}/{quote(name)}"
+        with opener.open(url, timeout=_TIMEOUT) as body, path.open("wb") as target:
+            shutil.copyfileobj(body, target)
+        if not _is_intact(path, files[name]):
+            raise OSError(f"{name} does not match its listed size or SHA-256")
+    return f"hf://{repository}@{listing['sha']}"
+
+
+def _is_intact(path: Path, listed: dict[str, Any]) -> bool:
+    with path.open("rb") as file:
+        digest = hashlib.file_digest(file, "sha256").hexdigest()
+    expected = (listed.get("lfs") or {}).get("sha256")
+    return listed.get("size") in (None, path.stat().st_size) and expected in (None, digest)
