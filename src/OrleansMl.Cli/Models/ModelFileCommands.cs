@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Client.Models;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Cli.Models;
@@ -180,6 +181,25 @@ internal static class ModelFileCommands
                 session.Stopping
             );
             session.Result(new { file = path, bytes }, $"{path}: {TextFormat.Bytes(bytes)}");
+            if (!session.Get(weights))
+                await NotePreprocessingAsync(session, name, reference ?? "latest");
         });
+    }
+
+    private static async Task NotePreprocessingAsync(
+        CliSession session,
+        string model,
+        string reference
+    )
+    {
+        var version = await session.Client.Models.GetVersionAsync(
+            model,
+            reference,
+            session.Stopping
+        );
+        foreach (var input in version.Signature.Inputs.Where(input => input.Preprocessed))
+            session.Note(
+                $"note: outside OrleansMl, this file takes preprocessed tensors for '{input.Name}': {(input.Kind is ColumnKind.ImageFile ? "resized pixels, not image files" : "token IDs, not text")}. The served file's metadata '{ModelPreprocessing.MetadataKey}' describes the steps."
+            );
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using System.Text.Json;
 using OrleansMl.Cli.Models;
 using OrleansMl.Client.Serving;
@@ -27,7 +26,7 @@ internal static class PredictCommand
         row.AllowMultipleArgumentsPerToken = true;
         var file = command.Option<string?>(
             "--file FILE",
-            "A table or JSON file with the input rows. Use '-' to read standard input. If the input is a table (CSV, Excel, Parquet, …), the command adds the predictions as columns and writes the result as CSV. JSON must be a list of objects or {\"instances\": […]}."
+            "A table or JSON file with the input rows, or an image, or a folder or ZIP file of images. Use '-' to read standard input. If the input is a table (CSV, Excel, Parquet, …), the command adds the predictions as columns and writes the result as CSV. JSON must be a list of objects or {\"instances\": […]}."
         );
         var output = command.Option<string?>(
             "--output CSV",
@@ -133,10 +132,8 @@ internal static class PredictCommand
                     var code = await TablePredictions.RunAsync(
                         session,
                         explanation is null ? client : client.WithExplainedTables(explanation),
-                        text is null
-                            ? () => File.OpenRead(source)
-                            : () => new MemoryStream(Encoding.UTF8.GetBytes(text)),
-                        source == "-" ? "standard input" : source,
+                        source,
+                        text,
                         table(session),
                         session.Get(output)
                     );

@@ -1,3 +1,4 @@
+using System.Net;
 using OrleansMl.Client;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts;
@@ -44,7 +45,7 @@ internal static class RowFiles
     }
 
     /// <summary>Returns the names and columns of a model's image inputs, or null if the API key may predict but not read the model.</summary>
-    public static async Task<IReadOnlyList<string>?> FindImageInputsAsync(
+    private static async Task<IReadOnlyList<string>?> FindImageInputsAsync(
         ModelClient model,
         CancellationToken cancellationToken
     )
@@ -59,14 +60,14 @@ internal static class RowFiles
                     .SelectMany(input => new[] { input.Name, input.Column ?? input.Name }),
             ];
         }
-        catch (OrleansMlException error) when (error.Code == "forbidden")
+        catch (OrleansMlException error) when (error.Status is HttpStatusCode.Forbidden)
         {
             return null;
         }
     }
 
     /// <summary>Checks whether a file exists and begins like an image.</summary>
-    public static bool IsImage(string path)
+    private static bool IsImage(string path)
     {
         if (!File.Exists(path))
             return false;

@@ -39,17 +39,11 @@ internal sealed class TableExamples(
     /// <summary>Returns the rows of a local file.</summary>
     public static TableExamples OfFile(string path, TableOptions? options, string? target) =>
         new(
-            Path.GetFileName(path),
+            new DirectoryInfo(path).Name,
             "line",
             target,
             (model, cancellationToken) =>
-                model.PredictFileAsync(
-                    () => File.OpenRead(path),
-                    Path.GetFileName(path),
-                    options,
-                    asLines: true,
-                    cancellationToken
-                )
+                model.PredictPathAsync(path, options, asLines: true, cancellationToken)
         );
 
     /// <summary>Returns the rows of one split of a dataset on the cluster.</summary>

@@ -15,7 +15,10 @@ internal static class TablePredictions
     /// <summary>Whether a file holds examples as JSON, a list or an object with <c>instances</c>, and no table.</summary>
     public static async Task<bool> IsJsonAsync(string path, CancellationToken cancellationToken)
     {
-        if (Path.GetExtension(path).ToLowerInvariant() is ".jsonl" or ".ndjson")
+        if (
+            Directory.Exists(path)
+            || Path.GetExtension(path).ToLowerInvariant() is ".jsonl" or ".ndjson"
+        )
             return false;
         await using var file = File.OpenRead(path);
         var head = new byte[HeadBytes];
@@ -46,24 +49,27 @@ internal static class TablePredictions
     public static async Task<int> RunAsync(
         CliSession session,
         ModelClient client,
-        Func<Stream> open,
-        string name,
+        string path,
+        string? standardInput,
         TableOptions? options,
         string? output
     )
     {
-        using var answers = await client.PredictFileAsync(
-            open,
-            Path.GetFileName(name),
-            options,
-            session.Json && output is null,
-            session.Stopping
-        );
+        var asLines = session.Json && output is null;
+        using var answers = standardInput is null
+            ? await client.PredictPathAsync(path, options, asLines, session.Stopping)
+            : await client.PredictFileAsync(
+                () => new MemoryStream(Encoding.UTF8.GetBytes(standardInput)),
+                "standard input",
+                options,
+                asLines,
+                session.Stopping
+            );
         foreach (var sentence in answers.Reading)
             session.Note(sentence);
         if (answers.Features is { } features)
             session.Note($"{features}");
-        if (session.Json && output is null)
+        if (asLines)
             return await CopyJsonLinesAsync(session, answers.Content);
         var tally = new PredictionCsvCounter();
         if (output is null)

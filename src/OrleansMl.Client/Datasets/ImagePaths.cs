@@ -27,6 +27,8 @@ internal static partial class ImagePaths
             .Where(file => File.Exists(file.Path));
     }
 
+    public static bool HasImageExtension(string path) => ImageExtension().IsMatch(path);
+
     public static bool IsTextTable(string path) =>
         Path.GetExtension(path).ToLowerInvariant()
             is ".csv"

@@ -55,6 +55,17 @@ internal sealed class ImportFiles : IDisposable
             );
     }
 
+    /// <summary>Packs a folder, an image, or a table with its images into one archive, and returns the archive's path.</summary>
+    public async Task<string> PackForScoringAsync(string path, CancellationToken cancellationToken)
+    {
+        IEnumerable<(string, string?)> entries =
+            Directory.Exists(path) ? List(path, "", 0)
+            : !ImagePaths.IsTextTable(path) ? [(Path.GetFileName(path), path)]
+            : [("metadata.csv", path), .. ImagePaths.Find(path, File.ReadLines(path)).Distinct()];
+        await PackAsync(Path.GetFileName(path), entries, cancellationToken);
+        return Files[^1].Path;
+    }
+
     public void Dispose() => _temporary?.Delete(recursive: true);
 
     // Hidden files and folders such as .git are listed without their content, so that the import can report them.

@@ -66,6 +66,14 @@ public interface IModelClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ModelClient.PredictPathAsync"/>
+    Task<FileAnswers> PredictPathAsync(
+        string path,
+        TableOptions? options = null,
+        bool asLines = false,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="ModelClient.PredictDatasetAsync"/>
     Task<FileAnswers> PredictDatasetAsync(
         string dataset,

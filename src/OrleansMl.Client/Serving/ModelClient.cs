@@ -10,7 +10,7 @@ using OrleansMl.Contracts.Serving.Explanations;
 namespace OrleansMl.Client.Serving;
 
 /// <summary>Requests predictions from one model. The client is thread-safe. Reuse one instance to avoid fetching the model's signature again.</summary>
-public sealed class ModelClient : IModelClient
+public sealed partial class ModelClient : IModelClient
 {
     private readonly GatewayTransport _transport;
     private readonly IInferenceClient _inference;

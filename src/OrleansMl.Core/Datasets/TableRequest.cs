@@ -28,4 +28,7 @@ public sealed record TableRequest
 
     /// <summary>Names that the file's columns may have, as a model's signature knows them: they tell the line of names from a row.</summary>
     public IReadOnlyList<string> ExpectedNames { get; init; } = [];
+
+    /// <summary>The columns from which the model reads image files. If there are any, the file may be a ZIP archive of images.</summary>
+    public IReadOnlyList<string> ImageColumns { get; init; } = [];
 }

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Microsoft.OpenApi;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
@@ -157,6 +158,10 @@ internal static class InferenceEndpoints
             Name = tensor.Name,
             Datatype = tensor.Datatype,
             Shape = ModelConfiguration.ShapeOf(tensor),
+            Parameters =
+                tensor.Kind is ColumnKind.ImageFile
+                    ? new Dictionary<string, string> { ["content_type"] = MediaBody.ImageType }
+                    : null,
         };
 
     private static async Task<ModelReadiness> ModelReadyAsync(

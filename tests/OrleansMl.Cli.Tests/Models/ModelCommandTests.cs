@@ -146,6 +146,7 @@ public sealed class ModelCommandTests : IDisposable
     public async Task Export_writes_the_file_of_the_newest_version()
     {
         await using var gateway = await FakeGateway.StartAsync();
+        gateway.OnJson("GET", "/api/v1/models/fashion/versions/latest", Version());
         gateway.On(
             "GET",
             "/api/v1/models/fashion/versions/latest/onnx",

@@ -45,9 +45,15 @@ public static class Base64Images
         if (!elements.Any(IsText))
             return tensor;
 
+        var input = $"the input '{tensor.Name}'";
         var files = elements.Select(
             (element, row) =>
-                IsText(element) ? Decode(element.Span, tensor.Name, row) : element.ToArray()
+                IsText(element)
+                    ? Decode(
+                        element.Span,
+                        elements.Count == 1 ? input : $"row {row + 1} of {input}"
+                    )
+                    : element.ToArray()
         );
         return tensor with { Data = TensorValues.OfBytes([.. files]) };
     }
@@ -56,7 +62,7 @@ public static class Base64Images
     private static bool IsText(ReadOnlyMemory<byte> element) =>
         !element.IsEmpty && Utf8.IsValid(element.Span) && !element.Span.Contains((byte)0);
 
-    private static byte[] Decode(ReadOnlySpan<byte> text, string input, int row)
+    private static byte[] Decode(ReadOnlySpan<byte> text, string place)
     {
         var marker = ";base64,"u8;
         var base64 =
@@ -76,7 +82,7 @@ public static class Base64Images
                 ? $"{Encoding.UTF8.GetString(text[..MaxShown])}…"
                 : Encoding.UTF8.GetString(text);
         throw new InvalidInputException(
-            $"input '{input}', row {row}: expected an image file as bytes, base64 or a data URL, got the text '{shown}'. Send the file's content: the server does not open paths or URLs."
+            $"{place} is the text '{shown}', expected an image file as bytes, base64 or a data URL. Send the file's content: the server does not open paths or URLs."
         );
     }
 }

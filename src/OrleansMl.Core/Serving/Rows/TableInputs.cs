@@ -147,7 +147,8 @@ public sealed class TableInputs
             ColumnKind.Integer => "an integer",
             ColumnKind.Boolean => "true or false",
             ColumnKind.Date => "a date",
-            ColumnKind.ImageFile => "the path of an uploaded image file",
+            ColumnKind.ImageFile =>
+                "the path of an existing image file within the size limit (Data:MaxBytesPerValue)",
             _ => "a number",
         };
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving.Rows;
@@ -34,6 +35,12 @@ internal sealed class FilePredictions(
         var request = await TableUpload.ReceiveAsync(spool, folder, context) with
         {
             ExpectedNames = TableInputs.Names(callers),
+            ImageColumns =
+            [
+                .. callers
+                    .Inputs.Where(input => input.Kind is ColumnKind.ImageFile)
+                    .SelectMany(input => new[] { input.Column ?? input.Name, input.Name }),
+            ],
             Inherited = training.Options,
             TrainingColumns = training.Columns,
             KeepsAllRows = true,
@@ -49,7 +56,10 @@ internal sealed class FilePredictions(
             new RowSource($"'{request.File.Name}'", table.Schema) { IsFile = true },
             [.. table.Reading, .. training.Notes],
             columns => ReadAsync(table, columns, context.RequestAborted)
-        );
+        )
+        {
+            Images = table.Images,
+        };
         await stream.WriteAsync(route, scored, context);
     }
 

@@ -108,7 +108,8 @@ internal sealed class PredictionStream(
                 var answered = await calls.ScoreAsync(
                     version,
                     read,
-                    context.Response.HasStarted,
+                    // Unreadable photos at the start do not mean that the model does not fit the table.
+                    context.Response.HasStarted || rowInputs.Mapping.ReadsImageFiles,
                     aborted
                 );
                 var response = new InferenceResponse

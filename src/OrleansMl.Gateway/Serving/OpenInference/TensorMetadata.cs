@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Gateway.Serving.OpenInference;
 
 /// <summary>An input or output of a model.</summary>
@@ -11,4 +13,8 @@ internal sealed record TensorMetadata
 
     /// <summary>Its dimensions; -1 is any.</summary>
     public required IReadOnlyList<long> Shape { get; init; }
+
+    /// <summary>Present only for an input that takes image files, with the <c>content_type</c> <c>image/*</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Parameters { get; init; }
 }
