@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Work;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
@@ -21,6 +22,7 @@ using OrleansMl.Services.Features;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Labeling;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Quantization;
 using OrleansMl.Services.Reports;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Serving;
@@ -200,6 +202,11 @@ internal static class SiloHost
         services.AddWork<PromoteWork>(
             PromoteWork.Kind,
             options => (options.Slots, options.WaitsForComputeSlots) = (Serving, true)
+        );
+        services.AddSingleton<QuantizationBench>();
+        services.AddWork<QuantizeWork>(
+            QuantizeDocument.Kind,
+            options => options.Slots = provider => Math.Min(1, Serving(provider))
         );
         services.AddOrleansMlReports(options => options.Slots = Serving);
         services.AddOrleansMlFeatures(options =>

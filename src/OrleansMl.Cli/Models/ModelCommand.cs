@@ -22,6 +22,7 @@ internal static class ModelCommand
             Show(),
             ModelHistoryCommand.Build(),
             ReportCommand.Build(),
+            QuantizeCommand.Build(),
             ModelAliasCommand.Build(),
             ModelReviewCommands.Review(),
             ModelReviewCommands.Propose(),

@@ -59,6 +59,8 @@ internal static class ModelText
         var task = version.Signature.Task == "unknown" ? "unknown task" : version.Signature.Task;
         session.Line($"{version.Id}: {task}, created {TextFormat.Time(version.CreatedAt)}");
         var lineage = version.Lineage;
+        if (lineage.QuantizedFrom is { } original)
+            session.Line($"quantized to INT8 from {original}");
         if (lineage.Run is { } run)
             session.Line($"trained by run {run} (attempt {lineage.Attempt}) on {lineage.Dataset}");
         if (lineage.Parent is { } parent)
@@ -81,7 +83,7 @@ internal static class ModelText
             session.Line($"classes: {Classes(version.Signature.ClassLabels)}");
         if (version.Unbatched is { Length: > 0 } unbatched)
             session.Line($"requests are not batched: {unbatched}{OwnersWord(version.Signature)}");
-        RunText.Evaluations(session, version.Evaluations);
+        RunText.Evaluations(session, [.. version.Evaluations.Where(e => e.Metrics.Count > 0)]);
         RunText.ShowBeforeAndAfter(session, version.Evaluations);
         RunText.Notes(session, version.Notes);
         RunText.Warnings(session, version.Warnings);

@@ -50,6 +50,9 @@ internal static class ResultText
                     $"{report.Critical} critical findings and {report.Warnings} warnings; to read the report, run: oml model report {report.Model}{(report.IsFull ? " --full" : "")}"
                 );
                 break;
+            case "quantize":
+                QuantizationText.Show(session, Read<QuantizationResult>(result));
+                break;
             case "screen":
                 ScreeningText.Show(session, Read<ScreeningResult>(result));
                 break;

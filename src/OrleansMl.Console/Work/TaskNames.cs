@@ -20,6 +20,7 @@ internal static class TaskNames
         ["lineage"] = ("Index lineage", null),
         ["promote"] = ("Promote", "models"),
         ["report"] = ("Report", "models"),
+        ["quantize"] = ("Quantize", "models"),
         ["screen"] = ("Screen", "datasets"),
         ["training-set"] = ("Join features to", "datasets"),
         ["validate"] = ("Validate", "datasets"),

@@ -27,6 +27,11 @@ public sealed record ModelLineage
     [Id(4)]
     public ModelVersionId? Parent { get; init; }
 
+    /// <summary>The version that this INT8 version was derived from, whose origin the other properties describe. Null if it is not quantized.</summary>
+    [Id(130)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelVersionId? QuantizedFrom { get; init; }
+
     /// <summary>The origin of the model file, if the version was imported.</summary>
     [Id(5)]
     public string? Source { get; init; }

@@ -200,7 +200,8 @@ public sealed class GraphWriter(GraphProto graph)
         graph.Node.Add(node);
     }
 
-    private string Constant(TensorProto value)
+    /// <summary>Adds an unnamed tensor as a constant.</summary>
+    internal string Constant(TensorProto value)
     {
         if (_constants.TryGetValue(value, out var known))
             return known;

@@ -132,7 +132,7 @@ internal sealed partial class ModelGrain
         // A flow's comparison or a canary can reject a trained version without leaving a decision on it.
         return
             successor.Promotion is { Promoted: false }
-            || (isNewer && successor.Lineage.Run is not null)
+            || (isNewer && successor.Lineage is not { Run: null, QuantizedFrom: null })
             ? "was not promoted"
             : null;
     }

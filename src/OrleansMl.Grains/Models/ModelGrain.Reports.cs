@@ -28,7 +28,7 @@ internal sealed partial class ModelGrain
             previous,
             [.. rules.Where(rule => !rule.TestsReports)],
             registration.Evaluations,
-            rules.Count == 0 ? null : await FindChampionAsync(cancellationToken),
+            rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken),
             registration.Warnings
         );
         if (decision is { Promoted: false } || !rules.Any(rule => rule.TestsReports))

@@ -7,12 +7,15 @@ namespace OrleansMl.Grains.Models;
 
 internal sealed partial class ModelGrain
 {
-    private async Task<PromotionChampion?> FindChampionAsync(CancellationToken cancellationToken)
+    private async Task<PromotionChampion?> FindChampionAsync(
+        ModelRegistration registration,
+        CancellationToken cancellationToken
+    )
     {
-        if (
-            FindAlias(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is not { } number
-            || !Snapshot().IsServable(number)
-        )
+        var current =
+            FindAlias(_state.Current.Aliases, PromotionPolicy.ChampionAlias)
+            ?? FindImplicitChampion(registration);
+        if (current is not { } number || !Snapshot().IsServable(number))
             return null;
         var champion = await ReadVersionAsync(number, cancellationToken);
         return new PromotionChampion(number, champion.Evaluations, champion.Warnings);
@@ -28,14 +31,34 @@ internal sealed partial class ModelGrain
         Dictionary<int, ModelSignature> signatures = [];
         foreach (var number in ModelSuccession.Concerned(model, registration.PromotionAlias))
             signatures[number] = (await ReadVersionAsync(number, cancellationToken)).Signature;
-        return ModelSuccession.Decide(
+        var succession = ModelSuccession.Decide(
             model,
             _state.Current.ChampionFollows,
             registration.Signature,
             decision,
             signatures
         );
+        if (registration.Lineage.QuantizedFrom is null)
+            return succession;
+
+        // Quantization can lose accuracy, so being the newest version is not enough to get the traffic.
+        var held = FindImplicitChampion(registration);
+        var promotion = decision is null ? null : succession.Promotion;
+        return succession with
+        {
+            Promotion = promotion,
+            Held = held,
+            Follows = succession.Follows || (held is not null && promotion?.Promoted != true),
+        };
     }
+
+    /// <summary>Returns the version that a quantized one competes with if there is no champion: the latest, which serves the requests.</summary>
+    private int? FindImplicitChampion(ModelRegistration registration) =>
+        registration.Lineage.QuantizedFrom is not null
+        && FindAlias(_state.Current.Aliases, PromotionPolicy.ChampionAlias) is null
+        && Snapshot().LatestVersion is > 0 and var latest
+            ? latest
+            : null;
 
     private async Task<ModelVersionSnapshot> ReadVersionAsync(
         int number,

@@ -67,7 +67,7 @@ internal sealed partial class ModelGrain(
         var state = _state.Current;
         ModelChecks.CheckNext(Name, state, registration);
         // Runs and federated jobs were admitted when they were submitted, and must not lose their results now.
-        if (registration.Lineage is { Run: null, Parent: null })
+        if (registration.Lineage is { Run: null, Parent: null } or { QuantizedFrom: not null })
             await quota.RequireSpaceForAsync(Name, [registration.Onnx], cancellationToken);
 
         var now = time.GetUtcNow();
@@ -228,7 +228,9 @@ internal sealed partial class ModelGrain(
                 next,
                 PromotionPolicy.ChampionAlias,
                 held,
-                $"version {version.Id.Version} is incompatible with existing callers",
+                version.Lineage.QuantizedFrom is not null
+                    ? $"the quantized version {version.Id.Version} is served only once it is promoted"
+                    : $"version {version.Id.Version} is incompatible with existing callers",
                 version.RegisteredBy
             );
 

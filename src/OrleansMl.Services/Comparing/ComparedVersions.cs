@@ -2,6 +2,7 @@ using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Services.Lineage;
@@ -64,6 +65,11 @@ public sealed class ComparedVersions(IGrainFactory grains, ModelComparer compare
         );
         return found;
     }
+
+    /// <inheritdoc cref="ModelComparer.WithModel"/>
+    internal ComparedVersions WithModel(
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
+    ) => new(grains, comparer.WithModel(model));
 
     /// <summary>Compares what was found.</summary>
     public async Task<ModelComparison> CompareAsync(

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
@@ -27,6 +28,11 @@ public sealed class ModelComparer(
     private const int TellingRows = 30;
 
     private readonly ScoringCalls _calls = calls.WithoutMonitoring();
+
+    /// <inheritdoc cref="ScoringCalls.WithModel"/>
+    internal ModelComparer WithModel(
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
+    ) => new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions);
 
     /// <summary>Compares.</summary>
     /// <param name="model">The version.</param>

@@ -106,6 +106,18 @@ public static class LineageNodeIds
     {
         ArgumentNullException.ThrowIfNull(version);
         var lineage = version.Lineage;
+        if (lineage.QuantizedFrom is { } original)
+            return new Derivation
+            {
+                Made = Of(version.Id),
+                Operation = "quantization",
+                Hash = Derivations.HashOf("quantization", $"{version.Onnx}", Of(original)),
+                Inputs = lineage.Dataset is { } rows ? [Of(original), Of(rows)] : [Of(original)],
+                By = version.RegisteredBy,
+                Text = "",
+                At = version.CreatedAt,
+            };
+
         List<string> inputs = [];
         if (lineage.Dataset is { } dataset)
             inputs.Add(Of(dataset));

@@ -177,6 +177,8 @@ internal sealed partial class ReportBuilder(
         {
             _ when splitter.HasEncoders =>
                 "reports compute no gradients for models that take image files or run a text encoder",
+            _ when version.Lineage.QuantizedFrom is not null =>
+                "a quantized model has no gradients",
             null when isTrainedHere =>
                 "gradients cannot be computed for ensembles or for models that were trained with release 0.1.0",
             { Trees: not null } => "a tree model has no gradients",
@@ -202,6 +204,8 @@ internal sealed partial class ReportBuilder(
                 isTrainedHere && splitter.HasEncoders
                     ? "reports do not retrain models that take image files or run a text encoder"
                 : isTrainedHere ? workerObstacle
+                : version.Lineage.QuantizedFrom is not null
+                    ? "shadow models are not quantized, so they would not resemble this version"
                 : "the model was imported, so its training cannot be repeated",
             NetworkObstacle = networkObstacle,
             Stop = stop,

@@ -25,9 +25,24 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
 
     private ExplanationRequest? Explain { get; init; }
 
+    private Func<
+        IReadOnlyList<InferenceTensor>,
+        Task<IReadOnlyList<InferenceTensor>>
+    >? Model { get; init; }
+
+    /// <summary>Returns an instance that runs the caller's own model instead of a served version.</summary>
+    internal ScoringCalls WithModel(
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
+    ) => new(models, time) { Model = model };
+
     /// <summary>Returns an instance whose calls are not live traffic, so monitoring and the payload log skip them.</summary>
     public ScoringCalls WithoutMonitoring() =>
-        new(models, time) { IsUnmonitored = true, Explain = Explain };
+        new(models, time)
+        {
+            IsUnmonitored = true,
+            Explain = Explain,
+            Model = Model,
+        };
 
     /// <summary>Returns an instance whose calls also return the outputs of an explanation.</summary>
     public ScoringCalls WithExplanation(ExplanationRequest explain) =>
@@ -79,6 +94,9 @@ public sealed class ScoringCalls(ModelPredictor models, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
+        if (Model is not null)
+            return await Model(inputs);
+
         var pause = FirstPause;
         for (var attempt = 1; ; attempt++)
         {

@@ -30,6 +30,10 @@ public sealed class TrainabilityReader(TrainingStarts starts, ILocalArtifacts lo
         ArgumentNullException.ThrowIfNull(version);
         if (version.Pipeline is not null)
             return Trainabilities.None("it is a pipeline; start from one of its models");
+        if (version.Lineage.QuantizedFrom is { } original)
+            return Trainabilities.None(
+                $"it is quantized; a warm start uses its original, {original}"
+            );
         if (TrainingStarts.IsEnsemble(version))
             return Trainabilities.None("it is an ensemble of several models");
         if (_graphs.TryGetValue(version.Onnx, out var known) && version.Weights is null)

@@ -94,6 +94,22 @@ public sealed class TrainingStarts(
         var version =
             await grain.GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {id} was not found.");
+
+        // Retraining from the champion must keep working after its INT8 version was promoted.
+        if (version.Lineage.QuantizedFrom is { } original)
+        {
+            var source =
+                original.Name == id.Name
+                    ? await grain.GetVersionAsync(original.Version, cancellationToken)
+                    : null;
+            version =
+                source
+                ?? throw new InvalidInputException(
+                    $"{id} is quantized and cannot be trained, and its original, {original}, is not a version of this model. Start from a version that is not quantized."
+                );
+            id = original;
+        }
+
         if (version.Pipeline is not null)
             throw new InvalidInputException(
                 $"{id} is a pipeline and has no weights. Specify one of its models."

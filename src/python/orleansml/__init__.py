@@ -29,6 +29,7 @@ from .feature_view import FeatureView
 from .labeling import LabeledDataset, Labeling, LabelingAnalysis
 from .model_version import ModelVersion
 from .privacy_budget import PrivacyBudget
+from .quantization import Quantization
 from .report import Report
 from .run import Run
 from .screening import Screening
@@ -61,6 +62,7 @@ screen = _default.screen
 train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
+quantize = _default.quantize
 model_report = _default.model_report
 get_run = _default.get_run
 compare_runs = _default.compare_runs
@@ -106,6 +108,7 @@ __all__ = [
     "PredictionMismatchError",
     "PrivacyBudget",
     "Promotion",
+    "Quantization",
     "RateLimitError",
     "Report",
     "Run",
@@ -143,6 +146,7 @@ __all__ = [
     "model_report",
     "predict",
     "promote",
+    "quantize",
     "read_features",
     "report_outcomes",
     "run_notebook",

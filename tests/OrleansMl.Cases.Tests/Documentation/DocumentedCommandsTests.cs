@@ -29,6 +29,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/data/validation.md",
         "docs/guides/deployment/import-onnx.md",
         "docs/guides/deployment/promotion-and-approval.md",
+        "docs/guides/deployment/quantize.md",
         "docs/guides/reports/README.md",
         "docs/guides/labeling/labeling-functions.md",
         "docs/guides/labeling/manual-labeling.md",

@@ -45,10 +45,14 @@ internal sealed class SampleTasks : IAsyncDisposable
             Open("label", _ => "{ labeling: rules }"),
             Open("label-analysis", _ => "{ labeling: rules }"),
             ("run", () => TrainAsync("model: late")),
-            ThroughParent("training-part", () => TrainAsync("model: shared, workers: 2")),
+            ThroughParent(
+                "training-part",
+                () => TrainAsync("model: shared, workers: 2, combiner: { hidden: [32, 32] }")
+            ),
             ("scoring", ScoreAsync),
             Open("evaluate", _ => "{ model: late@1 }"),
             Open("promote", n => $"{{ model: late@1, alias: a{n % 8}, if: any }}"),
+            Open("quantize", _ => "{ model: shared@1 }"),
             Open("report", Report),
             ThroughParent("report-analysis", Open("report", Report).Submit),
             Open("screen", n => $"{{ dataset: parcels, target: late, min_score: 0.5{n} }}"),

@@ -2,6 +2,7 @@ from .._bodies import Document, document_body
 from .._transport import Json, Transport, api, new_id
 from ..code_task import CodeTask
 from ..evaluation import Evaluation, Promotion
+from ..quantization import Quantization
 from ..screening import Screening
 from ..search import Search
 from ..task import Task
@@ -11,6 +12,7 @@ _HANDLES: dict[str, type[Task]] = {
     "search": Search,
     "evaluate": Evaluation,
     "promote": Promotion,
+    "quantize": Quantization,
     "script": CodeTask,
     "notebook": CodeTask,
 }

@@ -10,6 +10,7 @@ from ..dataset import Dataset
 from ..errors import InvalidInputError
 from ..evaluation import Evaluation
 from ..model_version import ModelVersion
+from ..quantization import Quantization
 from ..run import Run
 from ..screening import Screening
 from ..search import Search
@@ -147,3 +148,27 @@ class TrainingCalls(DatasetCalls):
         )
         evaluation = Evaluation(self._transport, self._submit("evaluate", document))
         return evaluation.wait(progress=progress) if wait else evaluation
+
+    def quantize(
+        self,
+        model: ModelVersion | str,
+        data: Dataset | str | None = None,
+        *,
+        split: str | None = None,
+        when: Sequence[str] | str | None = None,
+        wait: bool = True,
+        progress: bool | None = None,
+    ) -> Quantization:
+        """Registers an INT8 version, and compares its size, speed and scores with the original's.
+
+        Both are scored on the test split of `data`, by default the training dataset. The INT8 version becomes the
+        champion only if it meets the promotion rules in `when`, such as "accuracy >= champion.accuracy - 0.01".
+        """
+        document = given(
+            model=model_id(model),
+            dataset=None if data is None else dataset_id(data),
+            split=split,
+            when=listed(when) if when else None,
+        )
+        quantization = Quantization(self._transport, self._submit("quantize", document))
+        return quantization.wait(progress=progress) if wait else quantization
