@@ -15,26 +15,31 @@ internal static class AutoCommand
 {
     private const int LeastSeconds = 5;
     private const int ManySeconds = 1_000_000;
+    private const string MissingTarget = "Option '--target' is required for a table.";
 
     public static Command Build()
     {
         var command = new Command(
             "auto",
-            "Find the best model for a table, register it and serve it."
+            "Find the best model for a table or a folder of photos, register it and serve it."
         ).Examples(
             "oml auto customers.csv --target churned --budget 5m",
             "oml auto sales.csv --target units --time day --except revenue",
+            "oml auto photos/",
             "oml auto churn --target churned --save churn.yaml"
         );
         var source = command.Argument<string>(
             "TABLE",
-            "A file (CSV, Excel, Parquet or JSON), or the name of a dataset."
+            "A file (CSV, Excel, Parquet or JSON), a folder or ZIP file with one subfolder of images per class, or the name of a dataset."
         );
         var targets = command.Option<string[]>(
             "--target COLUMN",
-            "The column to predict. You can repeat this option."
+            "The column to predict. You can repeat this option. Required, except for an image dataset with the column 'label'."
         );
-        targets.Required = true;
+        var encoders = command.Option<string[]>(
+            "--encoder MODEL",
+            "A pretrained encoder for the image or free-text columns, or 'none'. Repeat this option to name one of each. Default: the most recently registered encoders."
+        );
         var budget = command.Option("--budget TIME", "Total time budget.", otherwise: "5m");
         var name = command.Option<string?>(
             "--name NAME",
@@ -77,6 +82,11 @@ internal static class AutoCommand
             "The positive class of a binary target. The decision threshold, precision, recall and pr_auc all refer to this class. Default: the class named 'true', 'yes' or '1'. If there is no such class, the rarer class is used."
         );
         var table = TableFlags.AddTo(command);
+        command.Validates(result =>
+        {
+            if (result.GetValue(targets) is null or [] && IsTableFile(result.GetValue(source)!))
+                result.AddError(MissingTarget);
+        });
         return command.Runs(async session =>
         {
             var began = session.Environment.TimeProvider.GetTimestamp();
@@ -89,7 +99,18 @@ internal static class AutoCommand
                 session.Get(time),
                 session.Get(group)
             );
+            var predicted = session.Get(targets) ?? [];
+
             var dataset = await import.ResolveAsync(session.Get(source));
+            if (predicted.Length == 0)
+                predicted = [DefaultTarget(dataset)];
+            var unused = ColumnsOf(session.Get(except) ?? [], dataset);
+            var chosen = await new AutoEncoders(session).ChooseAsync(
+                session.Get(encoders) ?? [],
+                dataset,
+                [.. predicted, .. unused, session.Get(group) ?? dataset.Splits.Group ?? ""],
+                session.Get(model) ?? dataset.Id.Name
+            );
 
             // Rounding up leaves time for this command to start and to print the result.
             var spent = session.Environment.TimeProvider.GetElapsedTime(began);
@@ -100,7 +121,8 @@ internal static class AutoCommand
                     new()
                     {
                         ["dataset"] = $"{dataset.Id}",
-                        ["targets"] = session.Get(targets),
+                        ["targets"] = predicted,
+                        ["encoders"] = chosen,
                         // Compared with a budget of days, the import's time does not matter.
                         ["budget"] =
                             left < ManySeconds
@@ -113,7 +135,7 @@ internal static class AutoCommand
                         ["positive_class"] = session.Get(positive),
                         ["time"] = session.Get(time),
                         ["group"] = session.Get(group),
-                        ["except"] = ColumnsOf(session.Get(except) ?? [], dataset),
+                        ["except"] = unused,
                         ["exclude_models"] = session.Get(excluded)?.SelectMany(SplitList).ToArray(),
                         ["features"] = session.Get(features)?.SelectMany(SplitList).ToArray(),
                     }
@@ -129,13 +151,23 @@ internal static class AutoCommand
             if (session.Get(save) is { } file)
                 await File.WriteAllTextAsync(file, state.Configuration, session.Stopping);
             if (!session.Json)
-                PrintResult(session, state, version.ToString(), session.Get(save));
+                PrintResult(session, dataset, state, version.ToString(), session.Get(save));
             return ExitCodes.Done;
         });
     }
 
+    private static bool IsTableFile(string source) =>
+        File.Exists(source) && !source.EndsWith(".zip", StringComparison.OrdinalIgnoreCase);
+
+    private static string DefaultTarget(DatasetManifest dataset) =>
+        dataset.Schema.Any(column => column.Kind is ColumnKind.ImageFile)
+        && dataset.Schema.Any(column => column.Name == "label")
+            ? "label"
+            : throw new InvalidInputException(MissingTarget);
+
     private static void PrintResult(
         CliSession session,
+        DatasetManifest dataset,
         SearchState state,
         string version,
         string? saved
@@ -156,9 +188,12 @@ internal static class AutoCommand
                 $"The configuration was saved to {saved}; you can pass it to oml train unchanged."
             );
         }
+        var rows = dataset.Schema is [{ Kind: ColumnKind.ImageFile } images, _]
+            ? $"--row {images.Name}=@photo.jpg"
+            : "--file rows.csv";
         session.Line("");
         session.Line(
-            $"{version} is being served. Get predictions with: oml predict {state.Model} --file rows.csv"
+            $"{version} is being served. Get predictions with: oml predict {state.Model} {rows}"
         );
     }
 

@@ -25,11 +25,18 @@ internal sealed class AutoImport(
     /// <summary>How many of a dataset's newest versions are searched for the same file.</summary>
     private const int MaxVersions = 20;
 
-    /// <summary>Returns the dataset version for a file or a dataset's name.</summary>
+    /// <summary>Returns the dataset version for a file, a folder or a dataset's name.</summary>
     public async Task<DatasetManifest> ResolveAsync(string source)
     {
         if (File.Exists(source))
             return await ResolveFileAsync(source, name ?? NameOf(source));
+
+        // A dataset's name keeps its meaning if a folder happens to share it, unless the dataset holds image files.
+        if (Directory.Exists(source) && !await IsTableDatasetAsync(source))
+        {
+            var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(source));
+            return await ResolveFileAsync(folder, name ?? NameOf(folder));
+        }
 
         if (!ResourceName.IsValid(source.Split('@')[0]))
             throw new FileNotFoundException(
@@ -42,6 +49,11 @@ internal sealed class AutoImport(
             session.Stopping
         );
     }
+
+    private async Task<bool> IsTableDatasetAsync(string source) =>
+        ResourceName.IsValid(source)
+        && await FindAsync(source) is { Latest: { } latest }
+        && latest.Schema.All(column => column.Kind is not ColumnKind.ImageFile);
 
     private async Task<DatasetManifest> ResolveFileAsync(string file, string dataset)
     {
@@ -149,7 +161,7 @@ internal sealed class AutoImport(
 
     private async Task<DatasetManifest?> FindSameFileAsync(DatasetSnapshot dataset, string file)
     {
-        if (table is not null)
+        if (table is not null || Directory.Exists(file))
             return null;
         await using var content = File.OpenRead(file);
         var hash = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, session.Stopping));

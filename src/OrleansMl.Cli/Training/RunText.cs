@@ -19,7 +19,7 @@ internal static class RunText
 
     public static string Progress(TrainingProgress? progress) =>
         progress is null or { TotalSteps: 0 }
-            ? ""
+            ? progress?.Preparation ?? ""
             : $"epoch {progress.Epoch}/{progress.Epochs}, step {progress.Step}/{progress.TotalSteps}";
 
     public static void Show(CliSession session, TrainingRunSnapshot run)

@@ -38,7 +38,8 @@ internal sealed class SharedKeys
                     dataset,
                     [.. _except, .. Outputs.Select(output => output.Column)],
                     [],
-                    takesRemarks: true
+                    takesRemarks: true,
+                    findsMostlyUniqueText: isAnytime
                 )
                 .Where(choice => choice.Type is not null),
         ];

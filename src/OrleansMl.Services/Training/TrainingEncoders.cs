@@ -47,6 +47,9 @@ public sealed class TrainingEncoders(
                     $"{version.Id} is not an encoder: expected a model with one image-file or text input and an output named '{Encoders.Output}'. {EncoderAdvice.Import}"
                 );
 
+            // Promoting an INT8 version for serving must not break the configurations that train on the model.
+            if (version.Lineage.QuantizedFrom is { } original && reference != $"{version.Id}")
+                version = await FindAsync($"{original}", cancellationToken) ?? version;
             pinned.Add(Pin(reference, version));
         }
         return pinned;

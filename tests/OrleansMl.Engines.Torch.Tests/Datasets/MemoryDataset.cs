@@ -95,6 +95,12 @@ internal sealed class MemoryDataset : IDatasetReader
             new ColumnBatch { Pixels = [.. Enumerable.Range(0, Rows).SelectMany(pixels)] }
         );
 
+    public MemoryDataset ImageFile(string name, Func<int, string?> hash) =>
+        Add(
+            new DatasetColumn { Name = name, Kind = ColumnKind.ImageFile },
+            new ColumnBatch { Texts = [.. Enumerable.Range(0, Rows).Select(hash)] }
+        );
+
     public MemoryDataset Number(string name, Func<int, double> value) =>
         Add(
             new DatasetColumn { Name = name, Kind = ColumnKind.Number },

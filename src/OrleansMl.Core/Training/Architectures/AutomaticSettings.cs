@@ -8,6 +8,7 @@ using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -84,6 +85,7 @@ internal static class AutomaticSettings
             return Solve(config, dataset, newton);
 
         var (stepped, chosen) = Step(config, dataset);
+        (stepped, chosen) = LinearProbeDefaults.Apply(stepped, chosen, RowsOf(dataset, "train"));
         return SmallTableDefaults.Apply(stepped, chosen, RowsOf(dataset, "train"));
     }
 

@@ -19,6 +19,9 @@ public static class ColumnChooser
     /// <summary>Spaces that a remark has at least, on average.</summary>
     private const double RemarkSpaces = 2;
 
+    /// <summary>The minimum mean length of free text in a script without spaces.</summary>
+    private const double RemarkCharacters = 8;
+
     private const int FewValues = 12;
 
     private static readonly HashSet<string> NamesOfIds =
@@ -39,12 +42,14 @@ public static class ColumnChooser
     /// <param name="taken">Names that features can't have, because outputs have them.</param>
     /// <param name="takesRemarks">Whether remarks are inputs of type text, and lists of tags of type tags.</param>
     /// <param name="inherited">Input names by column from the version that a warm start continues.</param>
+    /// <param name="findsMostlyUniqueText">False for a run of release 0.3.0 or earlier, which treats more text columns as categories.</param>
     public static IReadOnlyList<ColumnChoice> Choose(
         DatasetManifest dataset,
         IReadOnlyCollection<string> without,
         IEnumerable<string> taken,
         bool takesRemarks = false,
-        IReadOnlyDictionary<string, string>? inherited = null
+        IReadOnlyDictionary<string, string>? inherited = null,
+        bool findsMostlyUniqueText = true
     )
     {
         ArgumentNullException.ThrowIfNull(dataset);
@@ -69,7 +74,12 @@ public static class ColumnChooser
                             null,
                             "has no declared range or values (see privacy.columns)"
                         )
-                    : Choose(column, statistics?.GetValueOrDefault(column.Name), takesRemarks)
+                    : Choose(
+                        column,
+                        statistics?.GetValueOrDefault(column.Name),
+                        takesRemarks,
+                        findsMostlyUniqueText
+                    )
                 ),
         ];
 
@@ -85,7 +95,8 @@ public static class ColumnChooser
     private static ColumnChoice Choose(
         DatasetColumn column,
         ColumnStatistics? train,
-        bool takesRemarks
+        bool takesRemarks,
+        bool findsMostlyUniqueText
     )
     {
         if (train is null || train.Count == 0)
@@ -101,6 +112,8 @@ public static class ColumnChooser
             case ColumnKind.Text when takesRemarks && TagTexts.IsIn(train):
                 return With(FeatureType.Tags, "lists of tags");
             case ColumnKind.Text when takesRemarks && HasOwnValues(train) && HasWords(train):
+            case ColumnKind.Text
+                when takesRemarks && findsMostlyUniqueText && IsMostlyUniqueText(train):
                 return With(FeatureType.Text, "bag of words");
             case ColumnKind.Text when HasOwnValues(train):
                 return Without("has a unique value in nearly every row, like a name or free text");
@@ -156,6 +169,21 @@ public static class ColumnChooser
             // Only the most frequent are known.
             ? train.Values.Sum(v => v.Count) < (1 - OwnShare) * train.Count
             : train.Values.Count > OwnShare * train.Count;
+
+    /// <summary>Returns whether most rows have a sentence of their own. A truncated list shows this only if it reaches the rare values.</summary>
+    private static bool IsMostlyUniqueText(ColumnStatistics train) =>
+        train.Values.Count > FewValues
+        && train.Values.Any(value => value.Count == 1)
+        && 2 * train.Values.Where(value => value.Count > 1).Sum(value => value.Count) < train.Count
+        && (
+            HasWords(train)
+            || train.Values.Average(value => value.Value.Count(IsWrittenWithoutSpaces))
+                >= RemarkCharacters
+        );
+
+    /// <summary>Matches Thai, Lao, kana and Han characters.</summary>
+    private static bool IsWrittenWithoutSpaces(char letter) =>
+        letter is (>= '\u0E00' and <= '\u0EFF') or (>= '\u3040' and <= '\u9FFF');
 
     /// <summary>Names have few words, and none of them says anything of other rows.</summary>
     private static bool HasWords(ColumnStatistics train) =>

@@ -30,6 +30,17 @@ internal static class PretrainedInputs
             var model =
                 shared.FirstOrDefault(name => config.FindEncoder(name)?.InputType() == input.Type)
                 ?? (earlier?.Type == input.Type ? earlier.Version : null);
+            if (
+                earlier is not null
+                && config.FindEncoder(config.HasKey(path) ? input.Encoder.Model : model)
+                    is { Encoder: var now }
+                && now.Onnx.Hex != earlier.Hash
+            )
+                reading.ReportKey(
+                    "",
+                    "start_from",
+                    $"{start!.Version} was trained on the embeddings of {earlier.Version}, so its weights do not fit those of {now.Version}. Name {earlier.Version} as the encoder of '{input.Name}', or remove start_from."
+                );
             if (model is null || config.HasKey(path))
                 continue;
 

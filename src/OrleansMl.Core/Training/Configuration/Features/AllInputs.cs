@@ -41,7 +41,8 @@ internal static class AllInputs
             config.Outputs.SelectMany(output => ModelOutputs.ReservedNames(output.Name)),
             config.InputFeatures.Text
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
-            inherited
+            inherited,
+            config.UsesSmallTableDefaults
         );
         if (inheritedTypes is not null)
             choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
