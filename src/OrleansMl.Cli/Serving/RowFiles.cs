@@ -13,20 +13,30 @@ internal static class RowFiles
     private const int HeadBytes = 32;
 
     /// <summary>Replaces <c>@PATH</c> with the file's content in image inputs. In other inputs, such a value stays text.</summary>
-    /// <exception cref="InvalidInputException">A file does not exist.</exception>
+    /// <exception cref="InvalidInputException">A file does not exist, or its path lacks the <c>@</c>.</exception>
     public static async Task<IReadOnlyDictionary<string, object?>> AttachAsync(
         CliSession session,
         ModelClient model,
         IReadOnlyDictionary<string, object?> row
     )
     {
-        if (!row.Values.Any(value => value is string and ['@', ..]))
+        if (
+            !row.Values.Any(value =>
+                value is string text && (text.StartsWith('@') || File.Exists(text))
+            )
+        )
             return row;
 
         var images = await FindImageInputsAsync(model, session.Stopping);
         var attached = row.ToDictionary();
         foreach (var (name, value) in row)
         {
+            if (
+                value is string bare and not ['@', ..]
+                && images?.Contains(name) == true
+                && File.Exists(bare)
+            )
+                throw new InvalidInputException($"--row: to send the file, write {name}=@{bare}.");
             if (value is not (string and ['@', .. var path]))
                 continue;
 

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Serving;
 
 namespace OrleansMl.Core.Serving.Batching;
 
-/// <summary>What calls must have in common to share a run: every dimension but the first, and the outputs asked for. Immutable.</summary>
+/// <summary>What calls must have in common to share a run: every dimension but the first, a similar text length, and the outputs asked for. Immutable.</summary>
 public sealed class BatchGroup : IEquatable<BatchGroup>
 {
     /// <summary>The group of calls that leave nothing open: no variable dimension but the first, and all outputs.</summary>
@@ -12,6 +12,8 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
 
     // Batching large photos would copy them, and decode them on one thread.
     private const int MaxBatchedImageBytes = 1 << 20;
+
+    private const int ShortTextBytes = 32;
 
     private readonly long[] _dimensions;
     private readonly string[] _outputs;
@@ -43,6 +45,7 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
         ArgumentNullException.ThrowIfNull(inputs);
         ArgumentNullException.ThrowIfNull(outputs);
         List<long>? dimensions = null;
+        var textBytes = 0L;
         for (var i = 0; i < inputs.Count; i++)
         {
             var declared = signature.Inputs[i].Shape;
@@ -59,12 +62,19 @@ public sealed class BatchGroup : IEquatable<BatchGroup>
                 )
             )
                 return new BatchGroup([], []) { _isAlone = true };
+            if (signature.Inputs[i] is { Preprocessed: true, Kind: ColumnKind.Text })
+                textBytes += inputs[i].Data.Length / inputs[i].Shape[0];
             for (var d = 1; d < declared.Count; d++)
             {
                 if (declared[d] < 0)
                     (dimensions ??= []).Add(inputs[i].Shape[d]);
             }
         }
+
+        // The engine would split texts of mixed lengths into small runs. In the queue, each length keeps growing into a larger one.
+        if (textBytes > 0)
+            (dimensions ??= []).Add(long.Log2(Math.Max(textBytes, ShortTextBytes)));
+
         return dimensions is null && outputs.Count == 0
             ? Plain
             : new BatchGroup([.. dimensions ?? []], [.. outputs]);

@@ -15,6 +15,9 @@ public sealed class DatasetInputs
     private const string ImageAdvice =
         " An image input must be UINT8 or FP32, with the shape [N, height, width, channels] or [N, channels, height, width]. If both orders fit, export the model with a dimension named 'channels'.";
 
+    private const string ParquetAdvice =
+        " To score images that are stored inside a Parquet file, import it as a dataset.";
+
     private const string ImageFileAdvice =
         " To score image files, import the model together with its preprocessing.";
 
@@ -76,7 +79,7 @@ public sealed class DatasetInputs
                 ?? byName.GetValueOrDefault(input.Column ?? input.Name)
                 ?? (trained.Contains(input.Name) ? null : byName.GetValueOrDefault(input.Name))
                 ?? throw new InvalidInputException(
-                    $"The model's input '{input.Name}' has no matching column.{(input.Column is null ? "" : $" In training, the column was named '{input.Column}'.")} The dataset has {Names(schema)}."
+                    $"The model's input '{input.Name}' has no matching column.{(input.Column is null ? "" : $" In training, the column was named '{input.Column}'.")} The dataset has {Names(schema)}.{(table.IsFile && input.Kind is ColumnKind.ImageFile ? ParquetAdvice : "")}"
                 );
             columns[i] = new InputColumn(inputs[i], read(input, column));
             if (!columns[i].Fits())
