@@ -8,6 +8,7 @@ using OrleansMl.Benchmarks.Federated;
 using OrleansMl.Benchmarks.Labels;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Benchmarks.Overhead;
+using OrleansMl.Benchmarks.Pretrained;
 using OrleansMl.Benchmarks.Projects;
 using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Benchmarks.Serving;
@@ -21,6 +22,7 @@ return await BenchCommand.RunAsync(
     {
         ["training"] = TrainingBench.RunAsync,
         ["graphs"] = GraphsBench.RunAsync,
+        ["pretrained"] = PretrainedBench.RunAsync,
         ["tables"] = TablesBench.RunAsync,
         ["auto"] = AutoBench.RunAsync,
         ["overhead"] = OverheadBench.RunAsync,

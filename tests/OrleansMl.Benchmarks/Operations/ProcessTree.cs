@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Benchmarks.Operations;
 
-/// <summary>Reads the CPU time of a process and its children from Linux's <c>/proc</c>.</summary>
+/// <summary>Reads the CPU time and memory of a process and its children from Linux's <c>/proc</c>.</summary>
 internal static class ProcessTree
 {
     private const double TicksPerSecond = 100;
@@ -22,6 +22,21 @@ internal static class ProcessTree
                 ticks += fields[11..15].Sum(time => long.Parse(time, CultureInfo.InvariantCulture));
         }
         return TimeSpan.FromSeconds(ticks / TicksPerSecond);
+    }
+
+    /// <summary>Returns the resident memory of the running children of some processes.</summary>
+    public static long ResidentBytesOfChildren(params string[] parents)
+    {
+        const int ResidentPages = 21;
+        return Directory
+            .EnumerateDirectories("/proc")
+            .Where(folder => char.IsAsciiDigit(Path.GetFileName(folder)[0]))
+            .Select(ReadFields)
+            .Where(fields => fields is not null && parents.Contains(fields[1]))
+            .Sum(fields =>
+                long.Parse(fields![ResidentPages], CultureInfo.InvariantCulture)
+                * Environment.SystemPageSize
+            );
     }
 
     /// <summary>Returns the fields that follow the process's name, or null if the process has exited.</summary>

@@ -97,7 +97,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         || (Calls(block, Oml) && (block.Page == Quickstart || PagesWithOml.Contains(block.Page)));
 
     private static bool Calls(ManualBlock? block, string word) =>
-        block is { IsShell: true, IsOnPythonPage: false }
+        block is { IsShell: true, IsOnPythonPage: false, UsesPhotos: false }
         && (block.Has(word) || (word == Oml && block.Has(Certs)))
         && !UnrunBlocks.Lists(block);
 

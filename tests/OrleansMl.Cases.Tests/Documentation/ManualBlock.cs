@@ -62,5 +62,9 @@ internal sealed record ManualBlock(
         return blocks;
     }
 
+    /// <summary>Whether <c>test_photo_tutorial.py</c> runs it.</summary>
+    public bool UsesPhotos =>
+        Page == "docs/tutorials/photos.md" || (Page == "README.md" && Has("photos/"));
+
     public bool Has(string text) => Text.Contains(text, StringComparison.Ordinal);
 }

@@ -60,7 +60,7 @@ public sealed class ManualCoverageTests
 
     private static bool IsUnchecked(ManualBlock block)
     {
-        if (block.IsOnPythonPage && (block.IsShell || block.IsOutput))
+        if ((block.IsOnPythonPage || block.UsesPhotos) && (block.IsShell || block.IsOutput))
             return false;
         if (block.IsShell)
             return !IsRun(block);
