@@ -45,6 +45,16 @@ internal sealed class NetworkFamily(string head, TableCost cost)
     /// <summary>Returns linear models that are trained by gradient descent, and the estimated seconds of one fold.</summary>
     public (NamedSpace Space, double Seconds) CreateLinear()
     {
+        // Embeddings are wide and often separable, so they need the L2 penalty of the exact solution and smaller steps.
+        var (optimizer, rates, decays, rate, decay) = cost.HasEmbeddings
+            ? (
+                "adam",
+                "from: 0.0005, to: 0.02",
+                $"from: {PerRow(0.1)}, to: {PerRow(100)}",
+                "0.003",
+                PerRow(1)
+            )
+            : ("adamw", "from: 0.003, to: 0.2", "from: 0.001, to: 3", "0.03", "0.1");
         var batch = BatchSize(small: 64);
         var space = SearchSpace.Read(
             head
@@ -55,15 +65,15 @@ internal sealed class NetworkFamily(string head, TableCost cost)
                   batch_size: {{batch}}
                   schedule: { type: cosine }
                   optimizer:
-                    type: adamw
-                    learning_rate: { from: 0.003, to: 0.2, scale: log }
-                    weight_decay: { from: 0.001, to: 3, scale: log }
+                    type: {{optimizer}}
+                    learning_rate: { {{rates}}, scale: log }
+                    weight_decay: { {{decays}}, scale: log }
                 """
         );
         Dictionary<string, string> first = new()
         {
-            ["trainer.optimizer.learning_rate"] = "0.03",
-            ["trainer.optimizer.weight_decay"] = "0.1",
+            ["trainer.optimizer.learning_rate"] = rate,
+            ["trainer.optimizer.weight_decay"] = decay,
         };
         return (
             new(ModelFamilies.Linear, space, [first]),
@@ -120,6 +130,10 @@ internal sealed class NetworkFamily(string head, TableCost cost)
             Family = ModelFamilies.Network,
         };
     }
+
+    /// <summary>Converts a penalty on the sum of the rows' losses to a weight decay.</summary>
+    private string PerRow(double penalty) =>
+        (penalty / Math.Max(100, cost.Rows)).ToString("0.##########", CultureInfo.InvariantCulture);
 
     private int BatchSize(int small) =>
         cost.Rows switch

@@ -48,7 +48,7 @@ public sealed class PretrainedEncoderTests(CasesSilo silo) : IClassFixture<Cases
     }
 
     [Fact]
-    public async Task A_warm_start_keeps_its_encoder_version_while_a_new_run_takes_the_newest()
+    public async Task A_warm_start_keeps_its_encoder_version_while_new_runs_and_searches_take_the_newest()
     {
         // Some notes repeat, which must not turn the column into a category.
         var table = silo.Scratch("notes.csv");
@@ -71,6 +71,10 @@ public sealed class PretrainedEncoderTests(CasesSilo silo) : IClassFixture<Cases
 
         Assert.Equal("language@1", await TrainAsync("input_features: all, start_from: notes@1"));
         Assert.Equal("language@2", await TrainAsync(Named));
+        Assert.Matches(
+            "pretrained, model: language@2 ",
+            await SearchAsync("language, language@latest")
+        );
 
         async Task ImportAsync(int opset) =>
             (
@@ -97,5 +101,20 @@ public sealed class PretrainedEncoderTests(CasesSilo silo) : IClassFixture<Cases
             .GetProperty("encoders")[0]
             .GetProperty("version")
             .GetString();
+    }
+
+    /// <summary>Searches among encoders, and returns the best configuration.</summary>
+    private async Task<string?> SearchAsync(string choices)
+    {
+        var document = silo.Scratch("search.yaml");
+        var input =
+            $"{{ name: note, type: text, encoder: {{ type: pretrained, model: {{ choices: [{choices}] }} }} }}";
+        await File.WriteAllTextAsync(
+            document,
+            $"{{ trials: 2, training: {{ model: notes, dataset: notes, cross_validation: 2, input_features: [{input}], output_features: [{{ name: color, type: category }}] }} }}",
+            Token
+        );
+        var search = (await silo.Oml("search", "start", document, "--json")).Done().Json;
+        return search.GetProperty("result").GetProperty("configuration").GetString();
     }
 }

@@ -3,7 +3,9 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Pretrained;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
@@ -173,6 +175,25 @@ public sealed class FrozenEncoderTests : IDisposable
             message,
             Assert.Throws<InvalidInputException>(() => Train(Data(80), input, keys)).Message
         );
+
+    [Fact]
+    public void A_short_automatic_search_begins_with_a_regularized_linear_probe()
+    {
+        var data = Data(80, 40).Manifest;
+        var search = new SearchDocument
+        {
+            Dataset = "memory",
+            Targets = ["color"],
+            Budget = TimeSpan.FromSeconds(1),
+        }.WithEncoders([.. _encoders.Select(file => file.Encoder)]);
+
+        var space = SearchSubject.SpacesOf(search, data, "m")[0].Space;
+
+        var config = SearchSubject.ConfigOf(space);
+        Assert.Equal(["vision@1", "language@1"], config.EncoderReferences);
+        Assert.Equal(OptimizerKind.Adam, config.Trainer.Optimizer.Kind);
+        Assert.InRange(config.Trainer.Optimizer.WeightDecay, 0.01, 0.1);
+    }
 
     public void Dispose() => _bench.Dispose();
 
