@@ -15,6 +15,11 @@ public static class Encoders
     public static TensorSignature? InputOf(ModelSignature signature) =>
         WidthOf(signature) > 0 && signature.Inputs is [{ Preprocessed: true } input] ? input : null;
 
+    /// <summary>Returns whether a model is an encoder and nothing else. An imported classifier can be an encoder too.</summary>
+    public static bool OnlyEmbeds(ModelSignature signature) =>
+        InputOf(signature) is not null
+        && signature.Outputs.All(output => output.Auxiliary || output.Name is Output or TokenCount);
+
     /// <summary>Returns the length of a model's embeddings, or 0 if it returns none.</summary>
     public static int WidthOf(ModelSignature signature)
     {

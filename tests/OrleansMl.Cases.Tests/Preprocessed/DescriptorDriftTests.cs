@@ -42,11 +42,11 @@ public sealed class DescriptorDriftTests(CasesSilo silo) : ColorCases(silo)
         Assert.InRange(psi[2]["image.sharpness"], 0, 0.25);
         Assert.InRange(psi[3]["text.unknown_words"], 2, 100);
         var logged = await UntilAsync(
-            () => Silo.Oml("dataset", "rows", "same-photos-payloads", "--json"),
-            run => run.Out.Contains("image_sha256", StringComparison.Ordinal)
+            async () => (await Silo.Oml("dataset", "rows", "same-photos-payloads", "--json")).Out,
+            rows => rows.Contains("image_sha256", StringComparison.Ordinal)
         );
-        Assert.Contains(Convert.ToHexStringLower(SHA256.HashData(photos[0])), logged.Out);
-        Assert.DoesNotContain("IHDR", logged.Out);
+        Assert.Contains(Convert.ToHexStringLower(SHA256.HashData(photos[0])), logged);
+        Assert.DoesNotContain("IHDR", logged);
     }
 
     /// <summary>Sends rows to a new monitored model, and returns the PSI of each descriptor.</summary>

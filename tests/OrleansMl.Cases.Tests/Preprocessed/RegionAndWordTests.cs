@@ -42,6 +42,39 @@ public sealed class RegionAndWordTests(CasesSilo silo) : ColorCases(silo)
         Assert.Equal(132, outputs.GetProperty("explanation_value").GetDouble());
     }
 
+    [Theory]
+    [InlineData("image", "data:image/png;base64,")]
+    [InlineData("text", "text: green")]
+    public async Task The_console_shows_regions_over_the_photo_and_names_the_words(
+        string input,
+        string expected
+    )
+    {
+        await ImportModelAsync($"tried-{input}", input);
+        var path = $"console/models/tried-{input}/versions/1/try";
+        using var browser = new HttpClient { BaseAddress = Silo.Address };
+        var page = await browser.GetStringAsync(path, Token);
+        const string Field = "__RequestVerificationToken";
+        using var form = new MultipartFormDataContent
+        {
+            { new StringContent(page.Split(Field)[1].Split('"')[2]), Field },
+        };
+        if (input == "image")
+            form.Add(
+                new ByteArrayContent(ColorModels.Photo(new Random(1), color: 1)),
+                "in.image",
+                "photo.png"
+            );
+        else
+            form.Add(new StringContent("so green"), "in.text");
+
+        using var response = await browser.PostAsync(path, form, Token);
+
+        var result = await response.Content.ReadAsStringAsync(Token);
+        Assert.Contains(expected, result.Split("id=\"explanation\"")[1]);
+        Assert.Contains("data:", response.Headers.GetValues("Content-Security-Policy").Single());
+    }
+
     [Fact]
     public async Task Words_are_explained_up_to_the_truncation_and_within_the_cost_limit()
     {

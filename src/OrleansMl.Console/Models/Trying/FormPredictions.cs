@@ -134,7 +134,7 @@ internal sealed class FormPredictions(
         // Every evaluation would count as a request to the pipeline's models, and in their monitoring.
         if (version.Pipeline is not null)
             return "This page cannot explain a pipeline's predictions. Try one of the pipeline's models instead.";
-        if (Encoders.InputOf(version.Signature) is not null)
+        if (Encoders.OnlyEmbeds(version.Signature))
             return "The model returns an embedding, which has no single value to explain.";
         if (Explanation.FindOutput(version.Signature) is null)
             return "The model has no floating-point output to explain.";

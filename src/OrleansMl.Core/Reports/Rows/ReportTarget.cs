@@ -30,14 +30,11 @@ internal sealed record ReportTarget(
         var outputs = ConfigOf(version)?.Outputs ?? [];
         if (outputs.Any(output => output.Type is FeatureType.Tags))
             return "reports do not support multi-label outputs";
-        return (
+        var isEmbedding =
             outputs.Count == 0
-                ? Encoders.InputOf(version.Signature) is not null
-                    && version.Signature.ClassLabels.Count == 0
-                : outputs.All(output => output.Type is FeatureType.Representation)
-        )
-            ? "the model returns an embedding, which has no ground truth"
-            : null;
+                ? Encoders.OnlyEmbeds(version.Signature)
+                : outputs.All(output => output.Type is FeatureType.Representation);
+        return isEmbedding ? "the model returns an embedding, which has no ground truth" : null;
     }
 
     /// <summary>Returns a version's training configuration; null for an import.</summary>
