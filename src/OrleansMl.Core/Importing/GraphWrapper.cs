@@ -117,7 +117,7 @@ internal sealed class GraphWrapper
 
     private string Unused(string name)
     {
-        HashSet<string> taken = [.. Index.Names];
+        HashSet<string> taken = [.. Index.Names, .. Inputs.Select(input => input.Name)];
         var unused = name;
         for (var i = 0; taken.Contains(unused); i++)
             unused = $"{name}_{i}";

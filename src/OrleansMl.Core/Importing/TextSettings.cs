@@ -9,7 +9,7 @@ public sealed record TextSettings
     /// <summary>The length at which texts are truncated.</summary>
     [Key(
         "The length at which texts are truncated, including special tokens.",
-        Unset = "from the model's files; otherwise 512"
+        Unset = "from the model's files, up to 2,048; otherwise 512"
     )]
     [Range(3, TextInput.TokenLimit)]
     public int? MaxTokens { get; init; }

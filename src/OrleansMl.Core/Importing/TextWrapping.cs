@@ -12,8 +12,8 @@ internal static class TextWrapping
 {
     private const int DefaultMaxTokens = 512;
 
-    /// <summary>Attention needs memory in the square of the length, so longer limits are not tested.</summary>
-    private const int MaxTestTokens = 1024;
+    /// <summary>The memory for attention grows quadratically, so a higher limit must be requested and is not tested.</summary>
+    private const int SafeMaxTokens = 2048;
 
     public static WrappedInput Apply(
         GraphWrapper graph,
@@ -47,6 +47,14 @@ internal static class TextWrapping
         var (maxTokens, source) = FindLimit(graph.Index, files, tokenizer);
         if (fixedLength > 0 && (fixedLength < maxTokens || source is null))
             (maxTokens, source) = (fixedLength, "the graph's fixed length");
+
+        var reason = "the model's files state none";
+        if (maxTokens > SafeMaxTokens && fixedLength < 0 && settings.MaxTokens is null)
+        {
+            reason =
+                $"one text of the {maxTokens:N0} that the model allows can take gigabytes of memory";
+            (maxTokens, source) = (SafeMaxTokens, null);
+        }
         if (maxTokens <= tokenizer.SpecialTokenCount)
             throw new InvalidInputException(
                 $"The limit of {maxTokens} tokens from {source} must exceed the tokenizer's {tokenizer.SpecialTokenCount} special tokens."
@@ -57,7 +65,7 @@ internal static class TextWrapping
         );
         if (source is null)
             notes.Add(
-                $"Assumed a limit of {maxTokens} tokens, because the model's files state none (text.max_tokens)."
+                $"Assumed a limit of {maxTokens:N0} tokens, because {reason} (text.max_tokens)."
             );
 
         var prompts = files
@@ -72,7 +80,7 @@ internal static class TextWrapping
 
         var input = new TextInput("text", json, maxTokens, ids.Name, mask?.Name, types?.Name);
         input.Validate();
-        return new(input, [1, fixedLength > 0 ? fixedLength : Math.Min(maxTokens, MaxTestTokens)]);
+        return new(input, [1, fixedLength > 0 ? fixedLength : Math.Min(maxTokens, SafeMaxTokens)]);
     }
 
     private static ValueInfoProto? Find(GraphWrapper graph, string? given, params string[] usual) =>
@@ -145,7 +153,6 @@ internal static class TextWrapping
             .MinBy(limit => limit.Tokens) switch
         {
             (null, _) => (DefaultMaxTokens, null),
-            (> TextInput.TokenLimit, _) => (TextInput.TokenLimit, "the server's limit"),
             ({ } tokens, var source) => (tokens, source),
         };
     }

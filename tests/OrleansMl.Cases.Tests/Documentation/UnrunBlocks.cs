@@ -17,6 +17,7 @@ internal static class UnrunBlocks
         ("docs/operations/deploy.md", "docker ", Infrastructure),
         ("docs/operations/gpu.md", "", Infrastructure),
         ("docs/operations/kubernetes.md", "", Infrastructure),
+        ("docs/guides/deployment/import-pretrained.md", "oml ", "Needs a downloaded model."),
         ("docs/guides/federated/simulation.md", "fl simulate", Download),
         ("docs/tutorials/flight-delays.md", "Rscript", Download),
         ("docs/reference/device-protocol.md", "python3 ", App),
