@@ -195,9 +195,9 @@ public sealed class FunctionBinder(
                 rule,
                 model,
                 await signatures.OfRowsAsync(model, pinned, stop),
-                await DatasetImages.OpenAsync(artifacts, dataset, stop),
                 classes,
-                calls
+                calls,
+                await DatasetImages.OpenAsync(artifacts, dataset, stop)
             );
     }
 

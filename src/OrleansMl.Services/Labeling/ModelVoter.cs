@@ -15,9 +15,9 @@ internal sealed class ModelVoter(
     LabelingFunctionDocument function,
     ModelVersionId model,
     RowInputs inputs,
-    DatasetImages images,
     LabelClasses classes,
-    ScoringCalls calls
+    ScoringCalls calls,
+    DatasetImages? images = null
 ) : Voter
 {
     private const int RowsPerCall = 1_024;
@@ -47,7 +47,7 @@ internal sealed class ModelVoter(
     protected override void Dispose(bool disposing)
     {
         inputs.Dispose();
-        images.Dispose();
+        images?.Dispose();
         base.Dispose(disposing);
     }
 

@@ -35,7 +35,9 @@ class ImageRows:
             try:
                 instance, size = self._read(row)
             except InvalidInputError as error:
-                yield from [pending, error] if pending else [error]
+                if pending:
+                    yield pending
+                yield error
                 pending, total = [], 0
                 continue
 
