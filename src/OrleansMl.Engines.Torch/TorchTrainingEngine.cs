@@ -236,14 +236,19 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             Images = job.OpenImages(),
         };
         Directory.CreateDirectory(job.ScratchDirectory);
-        var preflight = plan.Model.Graph is null
-            ? null
-            : new GraphPreflight(job, plan, BudgetOf(job), batcher.Value.Device);
-        preflight?.CheckWeights();
-        plan = plan with { Notes = [.. plan.Notes, .. preflight?.Notes ?? []] };
+        var preflights = GraphPreflight.For(job, plan, BudgetOf(job), () => batcher.Value.Device);
+        preflights.ForEach(preflight => preflight.CheckWeights());
+        plan = plan with
+        {
+            Notes =
+            [
+                .. plan.Notes,
+                .. preflights.SelectMany(preflight => preflight.Notes).Distinct(),
+            ],
+        };
 
         // Online training has no rows yet, and an error about private rows might reveal them.
-        if (preflight is not null && plan is not { Online: null, Privacy: null })
+        if (preflights.Count > 0 && plan is not { Online: null, Privacy: null })
             CheckGraph(SyntheticRows.Load(plan.Model));
         if (plan.Privacy is not null)
             return new PrivateTraining(job, plan, _reader, placement, observer).Run(
@@ -270,7 +275,17 @@ public sealed class TorchTrainingEngine : ITrainingEngine
                 ? new KernelTrainer(job, plan, Load(plan), course, _time, batcher.Value)
             : plan.Trainer.Optimizer.Kind is OptimizerKind.Newton
                 ? new NewtonTrainer(job, plan, Load(plan), course, _time, batcher.Value)
-            : new Trainer(job, plan, Load(plan), course, _time, batcher.Value, rounds, record);
+            : new Trainer(
+                job,
+                plan,
+                Load(plan),
+                course,
+                _time,
+                batcher.Value,
+                rounds,
+                record,
+                LinearProbe.Fit
+            );
         if (job.Part.Follows)
         {
             trainer.Follow(rounds!);
@@ -374,8 +389,11 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         // One check per run is enough, so resumed attempts and followers skip it.
         void CheckGraph(TrainingTables tables)
         {
-            if (job is { ResumeFrom: null, Part.Follows: false })
-                preflight?.CheckRows(
+            if (job is not { ResumeFrom: null, Part.Follows: false })
+                return;
+
+            foreach (var preflight in preflights)
+                preflight.CheckRows(
                     tables,
                     _reference
                         ?? throw new InvalidOperationException(

@@ -75,6 +75,10 @@ public sealed class TrainableGraph
     /// <exception cref="InvalidDataException">The file is malformed or too large. The message is a clause about the model.</exception>
     public static TrainableGraph Read(Func<Stream> open) => new(OnnxModel.Read(open));
 
+    /// <summary>Prepares a model, which it edits in place.</summary>
+    /// <exception cref="InvalidDataException">The model is malformed or too large.</exception>
+    public static TrainableGraph Of(OnnxModel model) => new(model);
+
     /// <summary>Returns why no output of the model can be trained, as a clause; null if one can.</summary>
     public string? FindObstacle()
     {

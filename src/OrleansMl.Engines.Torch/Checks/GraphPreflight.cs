@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Engines.Torch.Datasets;
@@ -19,11 +21,13 @@ namespace OrleansMl.Engines.Torch.Checks;
 /// <param name="plan">Its plan, which has a graph.</param>
 /// <param name="budget">The worker's memory.</param>
 /// <param name="device">The slot's device.</param>
+/// <param name="encoded">The input whose pretrained encoder is checked; null for the graph of the start version.</param>
 internal sealed class GraphPreflight(
     AttemptInput job,
     TrainingPlan plan,
     MemoryBudget budget,
-    torch.Device device
+    torch.Device device,
+    InputPlan? encoded
 )
 {
     /// <summary>The largest difference, as a fraction of the largest value of a tensor.</summary>
@@ -32,9 +36,15 @@ internal sealed class GraphPreflight(
     /// <summary>A trained weight has a gradient and two moments, and a checkpoint copies the weight and the moments.</summary>
     private const int ExtraCopies = 6;
 
-    private GraphPlan Graph => plan.Model.Graph!;
+    private readonly TrainableGraph _source = encoded is null
+        ? plan.Continuation!.Start.Graph!.Source
+        : EncoderNetwork.SourceOf(plan, encoded);
 
-    private GraphStart Start => plan.Continuation!.Start.Graph!;
+    private ModelPlan Model => encoded?.Tuning ?? plan.Model;
+
+    private GraphPlan Graph => Model.Graph!;
+
+    private string Version => encoded?.FindEncoder()!.Version ?? plan.Continuation!.Start.Version;
 
     /// <summary>The notes about the slot.</summary>
     public IEnumerable<string> Notes =>
@@ -48,11 +58,27 @@ internal sealed class GraphPreflight(
     private long WeightBytes =>
         sizeof(float)
         * (
-            Start
-                .Source.ParametersOf([.. Graph.Readouts().Select(readout => readout.Tensor)])
+            _source
+                .ParametersOf([.. Graph.Readouts().Select(readout => readout.Tensor)])
                 .Sum(parameter => parameter.Elements())
-            + (ExtraCopies * Core.Training.Architectures.ParameterCount.Of(plan.Model))
+            + (ExtraCopies * ParameterCount.Of(plan.Model))
         );
+
+    /// <summary>Returns a check for each graph that a plan runs. The device is opened only if there is one.</summary>
+    public static List<GraphPreflight> For(
+        AttemptInput job,
+        TrainingPlan plan,
+        MemoryBudget budget,
+        Func<torch.Device> device
+    ) =>
+        plan.Model.Graph is not null
+            ? [new(job, plan, budget, device(), encoded: null)]
+            :
+            [
+                .. plan
+                    .Model.Inputs.Where(input => input.Tuning is not null)
+                    .Select(input => new GraphPreflight(job, plan, budget, device(), input)),
+            ];
 
     /// <summary>Checks the memory for the weights, without loading them.</summary>
     /// <exception cref="InvalidInputException">They do not fit.</exception>
@@ -60,7 +86,7 @@ internal sealed class GraphPreflight(
     {
         if (WeightBytes > budget.AvailableBytes)
             throw new InvalidInputException(
-                $"Training {plan.Continuation!.Start.Version} needs about {ByteSize.Format(WeightBytes)} for its weights, gradients, optimizer state and checkpoints, which does not fit within {budget}. Train fewer parameters with 'lora' or start_from.rates, or raise the limit."
+                $"Training {Version} needs about {ByteSize.Format(WeightBytes)} for its weights, gradients, optimizer state and checkpoints, which does not fit within {budget}. Train fewer parameters with 'lora' or start_from.rates, or raise the limit."
             );
     }
 
@@ -70,13 +96,30 @@ internal sealed class GraphPreflight(
     /// <exception cref="InvalidInputException">The results differ, rows affect each other, or a batch does not fit into memory.</exception>
     public void CheckRows(TrainingTables tables, IInferenceEngine reference)
     {
+        if (encoded is not null)
+            tables = tables with
+            {
+                RawInputs =
+                [
+                    tables.RawInputs.First(input => input.Name == encoded.Name) with
+                    {
+                        Name = Graph.Inputs[0].Tensor.Name,
+                    },
+                ],
+                RawSplit = tables.RawSplit with
+                {
+                    Features = [tables.RawSplit.Features[InputGroup.IndexOf(plan.Model, encoded)]],
+                    Targets = [],
+                },
+            };
+
         var interpreted = Interpret(tables);
         var path = Path.Combine(job.ScratchDirectory, "reference.onnx");
         try
         {
             IReadOnlyList<string> outputs;
             using (var file = File.Create(path))
-                outputs = GraphExporter.WriteTrunk(Start.Source, Graph, file);
+                outputs = GraphExporter.WriteTrunk(_source, Graph, file);
 
             using var session = reference.Load(path, SignatureOf(outputs));
             var served = session
@@ -122,8 +165,8 @@ internal sealed class GraphPreflight(
     /// <summary>Returns the values of each readout. The model is freed before the reference is loaded.</summary>
     private float[][] Interpret(TrainingTables tables)
     {
-        using var model = GraphModel.Create(plan.Model, Start.Source, plan.Trainer.Seed, device);
-        using var assembler = new BatchAssembler(tables.RawSplit, plan.Model);
+        using var model = GraphModel.Create(Model, _source, plan.Trainer.Seed, device);
+        using var assembler = new BatchAssembler(tables.RawSplit, Model);
         using var scope = torch.NewDisposeScope();
         var batch = assembler
             .Assemble([.. Enumerable.Range(0, (int)tables.RawInputs[0].Shape[0])])
@@ -134,7 +177,7 @@ internal sealed class GraphPreflight(
         var together = model.Combine(batch, training: false);
         if (!Array.TrueForAll(Floats(together), float.IsFinite))
             throw new InvalidInputException(
-                $"{plan.Continuation!.Start.Version} returns NaN or infinity for some of the first rows, even before training. Check that the columns hold what the model expects."
+                $"{Version} returns NaN or infinity for some of the first rows, even before training. Check that the columns hold what the model expects."
             );
 
         var last = batch.Rows - 1;

@@ -97,7 +97,7 @@ internal sealed class BatchAssembler : IDisposable
                         _converters[feature]!,
                         _augmenters[feature],
                         rows,
-                        pixels[(i * rows.Length * image.Pixels.Width)..]
+                        pixels[(i * rows.Length * image.Length)..]
                     );
                 break;
             case FeatureColumn.Category category:
@@ -136,12 +136,12 @@ internal sealed class BatchAssembler : IDisposable
         Span<float> destination
     )
     {
-        var width = image.Pixels.Width;
+        var width = image.Length;
         for (var i = 0; i < rows.Length; i++)
         {
             if (i + Lookahead < rows.Length)
-                image.Pixels.Prefetch(rows[i + Lookahead]);
-            ReadOnlySpan<byte> pixels = image.Pixels[rows[i]];
+                image.Rows.Prefetch(rows[i + Lookahead]);
+            var pixels = image.Pixels(rows[i]);
             var brightness = 1f;
             if (augmenter is not null)
                 pixels = augmenter.Next(pixels, out brightness);

@@ -144,7 +144,7 @@ internal sealed class DuplicateRows
         private static ReadOnlySpan<byte> BytesOf(FeatureColumn feature, int row) =>
             feature switch
             {
-                FeatureColumn.Image image => image.Pixels[row],
+                FeatureColumn.Image image => image.Rows[row],
                 FeatureColumn.Category category => MemoryMarshal.AsBytes(category.Index[row]),
                 _ => MemoryMarshal.AsBytes(((FeatureColumn.Dense)feature).Values[row]),
             };

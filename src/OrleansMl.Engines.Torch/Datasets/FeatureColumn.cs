@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Engines.Torch.Datasets;
@@ -11,7 +13,7 @@ internal abstract record FeatureColumn
     public IRowStore Store =>
         this switch
         {
-            Image image => image.Pixels,
+            Image image => image.Rows,
             Category category => category.Index,
             _ => ((Dense)this).Values,
         };
@@ -20,7 +22,7 @@ internal abstract record FeatureColumn
     public FeatureColumn Then(FeatureColumn more) =>
         (this, more) switch
         {
-            (Image a, Image b) => new Image(a.Transform, a.Pixels.Then(b.Pixels)),
+            (Image a, Image b) => a with { Rows = a.Rows.Then(b.Rows) },
             (Category a, Category b) => new Category(a.Index.Then(b.Index)),
             (Dense a, Dense b) => new Dense(a.Values.Then(b.Values)),
             _ => throw new ArgumentException($"Expected {GetType()}.", nameof(more)),
@@ -30,7 +32,7 @@ internal abstract record FeatureColumn
     public FeatureColumn First(int rows) =>
         this switch
         {
-            Image image => new Image(image.Transform, image.Pixels.First(rows)),
+            Image image => image with { Rows = image.Rows.First(rows) },
             Category category => new Category(category.Index.First(rows)),
             _ => new Dense(((Dense)this).Values.First(rows)),
         };
@@ -39,13 +41,42 @@ internal abstract record FeatureColumn
     public FeatureColumn Take(int[] rows) =>
         this switch
         {
-            Image image => new Image(image.Transform, image.Pixels.Take(rows)),
+            Image image => image with { Rows = image.Rows.Take(rows) },
             Category category => new Category(category.Index.Take(rows)),
             _ => new Dense(((Dense)this).Values.Take(rows)),
         };
 
-    /// <summary>Pixels, as they were imported.</summary>
-    public sealed record Image(ImageTransform Transform, RowStore<byte> Pixels) : FeatureColumn;
+    /// <summary>Images of one size.</summary>
+    /// <param name="Transform">Their size and scaling.</param>
+    /// <param name="Rows">Each row's pixels, or their offset in <paramref name="Decoded"/>.</param>
+    /// <param name="Decoded">The file that holds the pixels; null if the rows do.</param>
+    public sealed record Image(
+        ImageTransform Transform,
+        RowStore<byte> Rows,
+        DecodedImages? Decoded = null
+    ) : FeatureColumn
+    {
+        /// <summary>The bytes of one image.</summary>
+        public int Length => Transform.Height * Transform.Width * Transform.Channels;
+
+        /// <summary>Returns a row's pixels, which are valid until the next call.</summary>
+        public ReadOnlySpan<byte> Pixels(int row) =>
+            Decoded is null ? Rows[row] : Decoded.Read(BitConverter.ToInt64(Rows[row]), Length);
+
+        /// <summary>Fills a row from a row of a dataset's column.</summary>
+        public void Write(int row, ColumnBatch source, int sourceRow, IImageFiles? files)
+        {
+            if (Transform.Resize is not { } resize)
+                source.Pixels.AsSpan(sourceRow * Length, Length).CopyTo(Rows[row]);
+            else if (Decoded is null)
+                DecodedImages.Decode(files!, source.Texts![sourceRow]!, resize, Rows[row]);
+            else
+                MemoryMarshal.Write(
+                    Rows[row],
+                    Decoded.Add(files!, source.Texts![sourceRow]!, resize)
+                );
+        }
+    }
 
     /// <summary>Positions in a vocabulary, 0 for unknown or missing.</summary>
     public sealed record Category(RowStore<int> Index) : FeatureColumn;

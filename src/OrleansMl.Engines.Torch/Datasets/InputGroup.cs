@@ -1,4 +1,5 @@
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -27,13 +28,21 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
         var run = new List<InputPlan>();
         foreach (var input in plan.Inputs)
         {
-            if (DenseWidthOf(input.Transform) > 0 && input.Encoder.Count == 0)
+            if (
+                input.Tuning is null
+                && DenseWidthOf(input.Transform) > 0
+                && input.Encoder.Count == 0
+            )
             {
                 run.Add(input);
                 continue;
             }
             EndRun();
-            groups.Add(new InputGroup([input]));
+            groups.Add(
+                new InputGroup([
+                    input.Tuning is null ? input : input with { Transform = input.RowTransform() },
+                ])
+            );
         }
         EndRun();
         return groups;
@@ -46,6 +55,13 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
         }
     }
 
+    /// <summary>Returns the position of an input's group among a batch's features.</summary>
+    public static int IndexOf(ModelPlan plan, InputPlan input) =>
+        Of(plan)
+            .Index()
+            .First(group => group.Item.Inputs.Any(member => member.Name == input.Name))
+            .Index;
+
     /// <summary>Floats that a transform gives; 0 when it gives an image or an index.</summary>
     public static int DenseWidthOf(InputTransform transform) =>
         transform switch
@@ -54,6 +70,7 @@ internal sealed record InputGroup(IReadOnlyList<InputPlan> Inputs)
             VectorTransform vector => vector.Length,
             DateTransform date => date.Width,
             TextTransform text => text.Width,
+            TokenTransform tokens => tokens.MaxTokens,
             TagsTransform tags => tags.Values.Count,
             _ => 0,
         };

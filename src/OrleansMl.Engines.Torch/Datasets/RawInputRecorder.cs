@@ -4,6 +4,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -76,7 +77,10 @@ internal sealed class RawInputRecorder(ModelPlan plan, int rows, IImageFiles? im
                 return [(byte)(TableColumnWriter.RawFlag(column, row) ?? binary.Fill ? 1 : 0)];
             case CategoryTransform:
                 return TensorValues.OfTexts(CategoryText.Of(input.Source, column, row) ?? "");
-            case TextTransform or TagsTransform or VectorTransform { Encoder: not null }:
+            case TextTransform
+            or TagsTransform
+            or TokenTransform
+            or VectorTransform { Encoder: not null }:
                 return TensorValues.OfTexts(column.Texts![row] ?? "");
             case VectorTransform vector:
                 return

@@ -53,7 +53,7 @@ internal sealed class ShuffleBuffer
         _fills = (length.StepsPerEpoch + batches - 1) / batches;
         _order = new int[Math.Min(length.Rows, batches * length.BatchSize)];
         Table = TableLoader
-            .Allocate(model, table.Split, _order.Length)
+            .Allocate(model, table.Split, _order.Length, decoded: table.Decoded)
             .WithProbabilities(table.ProbabilityWidths);
         _stores = [.. table.Stores.Zip(Table.Stores)];
 

@@ -39,6 +39,13 @@ internal sealed record SplitTable(
     /// <summary>Where the rows are stored if they are on disk; null if they are in memory.</summary>
     public SpillDirectory? Spill => Features[0].Store.Spill;
 
+    /// <summary>The file that holds the pixels of its image files, or null.</summary>
+    public DecodedImages? Decoded =>
+        Features
+            .OfType<FeatureColumn.Image>()
+            .FirstOrDefault(image => image.Decoded is not null)
+            ?.Decoded;
+
     /// <summary>The number of label probabilities of each output; 0 for hard labels.</summary>
     public IReadOnlyList<int> ProbabilityWidths =>
         [.. Targets.Select(column => column.Probabilities?.Width ?? 0)];

@@ -29,8 +29,12 @@ internal sealed class TableCache
     public TableCache For(AttemptInput job, TrainingPlan plan, MemoryBudget budget)
     {
         var dataset = $"{job.Dataset.Id}\n{string.Join('\n', job.ShardPaths)}";
+
+        // Decoded images are deleted with the job that wrote them.
         var isKept =
-            job.IsTrial && plan is { CrossValidation: not null, Members: [], Continuation: null };
+            job.IsTrial
+            && !plan.Model.DecodesImages()
+            && plan is { CrossValidation: not null, Members: [], Continuation: null };
         if (!isKept || dataset != _store!.Dataset)
             _store!.Reset(dataset, (long)(budget.Limit * MaxMemoryFraction));
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 
@@ -67,6 +68,9 @@ internal static class TableColumnWriter
                 break;
             case TextTransform text:
                 text.Write(column.Texts![row], destination);
+                break;
+            case TokenTransform tokens:
+                tokens.Write(column.Texts![row], destination);
                 break;
             case BinaryTransform binary:
                 destination[0] = RawFlag(column, row) ?? binary.Fill ? 1 : 0;

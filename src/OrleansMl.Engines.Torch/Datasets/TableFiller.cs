@@ -83,6 +83,9 @@ internal sealed class TableFiller
     /// <summary>The dataset version that brought the rows that come next.</summary>
     public int Version { get; set; }
 
+    /// <summary>The dataset's image files, if the plan reads any.</summary>
+    public IImageFiles? Images { get; init; }
+
     /// <summary>Adds a row of a batch; the number of its table, or -1 when it lacks a value that is to be predicted, or isn't among those chosen, and was left out.</summary>
     public int Add(DatasetBatch batch, int row)
     {
@@ -206,8 +209,7 @@ internal sealed class TableFiller
             switch (table.Features[g])
             {
                 case FeatureColumn.Image image:
-                    var size = image.Pixels.Width;
-                    columns[input++].Pixels.AsSpan(row * size, size).CopyTo(image.Pixels[index]);
+                    image.Write(index, columns[input++], row, Images);
                     break;
                 case FeatureColumn.Category category:
                     category.Index[index][0] = IndexOf(input, columns[input], row);

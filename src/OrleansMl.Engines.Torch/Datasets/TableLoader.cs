@@ -79,9 +79,11 @@ internal sealed class TableLoader(
         columns.AddRange(keys?.Names ?? []);
 
         var spill = placement?.Decide(rows.Sum(), probabilities.Widths.Sum());
+        var decodes = plan.DecodesImages();
+        var decoded = decodes ? placement?.OpenDecodedImages() : null;
         var tables = rows.Select(
                 (count, i) =>
-                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill)
+                    Allocate(plan, i < Splits.Length ? Splits[i] : Splits[0], count, spill, decoded)
                         .WithProbabilities(probabilities.Widths, spill)
             )
             .Select(table =>
@@ -100,28 +102,23 @@ internal sealed class TableLoader(
             (int)Math.Min(RawInputRecorder.RowsFor(plan, RawRows), rows[rawSplit]),
             Images
         );
-        var filler = new TableFiller(
-            plan,
-            dataset.Id,
-            tables,
-            counted,
-            choice,
-            part,
-            probabilities
-        );
+        var filler = new TableFiller(plan, dataset.Id, tables, counted, choice, part, probabilities)
+        {
+            Images = Images,
+        };
         var position = 0L;
         for (var i = 0; i < shards.Count; i++)
         {
             filler.Version = dataset.Shards[i].SinceVersion;
             foreach (var stored in reader.ReadShard(shards[i], dataset.Schema, columns))
             {
-                stop.ThrowIfCancellationRequested();
-                placement?.Pulse();
-                pulse?.Invoke();
+                Pulse(stop);
                 var batch = Embeddings?.AddTo(stored, plan, position) ?? stored;
                 position += batch.Rows;
                 for (var row = 0; row < batch.Rows; row++)
                 {
+                    if (decodes)
+                        Pulse(stop);
                     if (filler.Add(batch, row) == rawSplit && !raw.Full)
                         raw.Add(batch.Columns, row);
                 }
@@ -169,6 +166,13 @@ internal sealed class TableLoader(
         return new TrainingTables(none[0], none[1], none[2], [], none[0]);
     }
 
+    private void Pulse(CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        placement?.Pulse();
+        pulse?.Invoke();
+    }
+
     /// <summary>Rows of each split that have what is to be predicted, by the output that lacks most.</summary>
     private static long[] Known(ModelPlan plan, DatasetManifest dataset, long[] rows) =>
         [
@@ -192,12 +196,13 @@ internal sealed class TableLoader(
         ModelPlan plan,
         string split,
         long rows,
-        SpillDirectory? spill = null
+        SpillDirectory? spill = null,
+        DecodedImages? decoded = null
     ) =>
         new(
             split,
             (int)rows,
-            [.. InputGroup.Of(plan).Select(group => Allocate(group, rows, spill))],
+            [.. InputGroup.Of(plan).Select(group => Allocate(group, rows, spill, decoded))],
             [
                 .. plan.Predicting()
                     .Select(head =>
@@ -214,12 +219,23 @@ internal sealed class TableLoader(
             ]
         );
 
-    private static FeatureColumn Allocate(InputGroup group, long rows, SpillDirectory? spill) =>
+    private static FeatureColumn Allocate(
+        InputGroup group,
+        long rows,
+        SpillDirectory? spill,
+        DecodedImages? decoded
+    ) =>
         group.Inputs[0].Transform switch
         {
             _ when group.IsForTrees => new FeatureColumn.Dense(
                 new RowStore<float>(rows, group.DenseWidth, spill)
             ),
+            ImageTransform { Resize: not null } files when decoded is not null =>
+                new FeatureColumn.Image(
+                    files,
+                    new RowStore<byte>(rows, sizeof(long), spill),
+                    decoded
+                ),
             ImageTransform image => new FeatureColumn.Image(
                 image,
                 new RowStore<byte>(rows, image.Height * image.Width * image.Channels, spill)

@@ -23,6 +23,7 @@ internal sealed class TablePlacement(
     private readonly WorkerPulse _pulse = new(budget, observer);
     private readonly List<string> _notes = [];
     private bool _isDecided;
+    private DecodedImages? _decoded;
 
     /// <summary>Where the rows are stored; null if they are in memory, or before <see cref="Decide"/>.</summary>
     public SpillDirectory? Spill { get; private set; }
@@ -90,7 +91,15 @@ internal sealed class TablePlacement(
     /// <inheritdoc cref="WorkerPulse.Beat"/>
     public void Pulse() => _pulse.Beat();
 
-    public void Dispose() => Spill?.Dispose();
+    /// <summary>Returns the file for decoded images, which all tables of the training share.</summary>
+    public DecodedImages OpenDecodedImages() =>
+        _decoded ??= new DecodedImages(Path.Combine(job.ScratchDirectory, "images.bin"));
+
+    public void Dispose()
+    {
+        _decoded?.Dispose();
+        Spill?.Dispose();
+    }
 
     private SplitTable Sample(SplitTable table)
     {
@@ -106,8 +115,9 @@ internal sealed class TablePlacement(
 
     private static long RowBytes(ModelPlan model) =>
         model.Inputs.Sum(input =>
-            input.Transform switch
+            input.RowTransform() switch
             {
+                ImageTransform { Resize: not null } => sizeof(long),
                 ImageTransform image => (long)image.Height * image.Width * image.Channels,
                 CategoryTransform => sizeof(int),
                 var dense => (long)sizeof(float) * InputGroup.DenseWidthOf(dense),

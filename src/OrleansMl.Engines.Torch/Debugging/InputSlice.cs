@@ -20,7 +20,7 @@ internal sealed record InputSlice(InputPlan Input, FeatureColumn Column, int Off
             foreach (var input in group.Inputs)
             {
                 var width = column is FeatureColumn.Image image
-                    ? image.Pixels.Width
+                    ? image.Length
                     : Math.Max(1, InputGroup.DenseWidthOf(input.Transform));
                 slices.Add(new InputSlice(input, column, offset, width));
                 offset += width;
@@ -33,7 +33,7 @@ internal sealed record InputSlice(InputPlan Input, FeatureColumn Column, int Off
     public float Read(int row, int index) =>
         Column switch
         {
-            FeatureColumn.Image image => image.Pixels[row][index],
+            FeatureColumn.Image image => image.Pixels(row)[index],
             FeatureColumn.Category category => category.Index[row][0],
             _ => ((FeatureColumn.Dense)Column).Values[row][Offset + index],
         };

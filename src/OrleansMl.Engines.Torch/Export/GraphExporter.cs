@@ -34,6 +34,29 @@ internal static class GraphExporter
         Write(assembly.Model, destination);
     }
 
+    /// <summary>Returns an input's pretrained encoder with the weights that training changed.</summary>
+    public static OnnxModel WithTunedWeights(
+        OnnxModel encoder,
+        InputPlan input,
+        TrainedModelParameters trained
+    )
+    {
+        if (input.Tuning?.Graph is not { } graph)
+            return encoder;
+
+        var model = TrainableGraph.Of(encoder).Model;
+        var arrays = trained.Parameters.ToDictionary(array => array.Name);
+        WriteWeights(
+            model,
+            graph,
+            graph
+                .AllWeights()
+                .Zip(ParameterNames.OfTuning(input))
+                .ToDictionary(pair => pair.First.Name, pair => arrays[pair.Second.Name])
+        );
+        return model;
+    }
+
     /// <summary>Writes the trunk alone, with its original weights and one output per readout.</summary>
     /// <returns>The names of the outputs.</returns>
     public static IReadOnlyList<string> WriteTrunk(

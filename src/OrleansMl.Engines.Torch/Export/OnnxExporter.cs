@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
@@ -99,7 +100,7 @@ internal static class OnnxExporter
             );
 
         var signature = PlanSignature.Of(plan);
-        model.Graph.Input.AddRange(signature.Inputs.Select(tensor => ValueInfo(tensor)));
+        WriteInputs(model, plan);
         model.Graph.Output.AddRange(signature.Outputs.Select(tensor => ValueInfo(tensor)));
         var graph = new GraphWriter(model.Graph);
         var heads = new HeadExporter(graph, plan.Heads);
@@ -142,6 +143,34 @@ internal static class OnnxExporter
                 error
             );
         }
+    }
+
+    /// <summary>Declares the graph's inputs. For an image file, the graph takes the pixels and the metadata says how to decode them.</summary>
+    private static void WriteInputs(ModelProto model, ModelPlan plan)
+    {
+        List<InputPreprocessing> files = [];
+        foreach (var input in plan.Inputs)
+        {
+            var transform = input.Transform;
+            if (transform is ImageTransform { Resize: { } resize } image)
+            {
+                files.Add(new ImageInput(input.Name, input.Name, resize));
+                transform = image with { Resize = null };
+            }
+
+            model.Graph.Input.Add(
+                ValueInfo(PlanSignature.Input(input with { Transform = transform }))
+            );
+        }
+
+        if (files.Count > 0)
+            model.MetadataProps.Add(
+                new StringStringEntryProto
+                {
+                    Key = ModelPreprocessing.MetadataKey,
+                    Value = new ModelPreprocessing(files).ToJson(),
+                }
+            );
     }
 
     private static void WriteMean(

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
@@ -19,9 +20,9 @@ internal sealed class FittedNetwork(TrainingAttempt training, double epochs) : I
     {
         var network = training.Network;
         var heads = network.Plan.Heads;
-        var batchRows = network.Plan.Graph is null
-            ? BatchRows
-            : training.Config.EvaluationBatchSize;
+        var batchRows = network.Plan.IsMemoryIntensive()
+            ? training.Config.EvaluationBatchSize
+            : BatchRows;
         var values = heads.Select(_ => new List<float>(rows)).ToArray();
         var classes = heads.Select(_ => new List<int>()).ToArray();
         using var noGradient = torch.no_grad();

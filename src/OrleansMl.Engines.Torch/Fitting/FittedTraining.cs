@@ -124,7 +124,8 @@ internal sealed class FittedTraining : ITrainingAttempt
     public bool IsPaused { get; private set; }
 
     /// <summary>Whether the table and the model are small enough for each core to fit a model of its own.</summary>
-    public bool FitsInParallel => Model.Graph is null && NetworkTrainer.IsSmall(LearntRows(0));
+    public bool FitsInParallel =>
+        !Model.IsMemoryIntensive() && NetworkTrainer.IsSmall(LearntRows(0));
 
     /// <summary>The metrics of each fold scored so far.</summary>
     public IReadOnlyList<IReadOnlyDictionary<string, double>> FoldScores => _foldScores;

@@ -47,10 +47,10 @@ internal sealed class MemberFits : IDisposable
             job.Cores,
             (job.MemoryLimitBytes ?? long.MaxValue) / members.Max(BytesOf)
         );
-        // An imported graph may fill the memory on its own.
+        // An imported graph may fill the memory on its own, and decoded images have a single reader.
         var threads =
             _rows.All(NetworkTrainer.IsSmall)
-            && members.All(member => member.Plan.Model.Graph is null)
+            && members.All(member => !member.Plan.Model.IsMemoryIntensive())
                 ? (int)Math.Clamp(cores, 1, MaxThreads)
                 : 1;
         _queue = new FitQueue(observer, threads);

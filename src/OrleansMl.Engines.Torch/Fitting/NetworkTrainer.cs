@@ -5,6 +5,7 @@ using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Export.Trees;
 using OrleansMl.Engines.Torch.Fitting.Trees;
+using OrleansMl.Engines.Torch.Solving;
 using OrleansMl.Engines.Torch.Solving.KernelRidge;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Engines.Torch.Training.Recording;
@@ -116,7 +117,16 @@ internal sealed class NetworkTrainer(
         var part = job with { ResumeFrom = null };
         TrainingAttempt training = plan.Model.IsKernel()
             ? new KernelTrainer(part, alone, tables, observer, time, batcher())
-            : new Trainer(part, alone, tables, observer, time, batcher(), record: record);
+            : new Trainer(
+                part,
+                alone,
+                tables,
+                observer,
+                time,
+                batcher(),
+                record: record,
+                initialize: LinearProbe.Fit
+            );
         training.Run();
         return new FittedNetwork(training, training.BestEpoch);
     }

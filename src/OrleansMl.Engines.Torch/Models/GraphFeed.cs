@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
@@ -22,16 +23,7 @@ internal static class GraphFeed
     public static IReadOnlyList<torch.Tensor> Of(
         ModelPlan plan,
         IReadOnlyList<torch.Tensor> features
-    ) =>
-        [
-            .. plan.Graph!.Inputs.Zip(
-                features,
-                (input, values) =>
-                    (values.Dimensions == 4 ? Pixels(values, input) : values)
-                        .reshape([values.shape[0], .. input.RowShape])
-                        .to(TypeOf(input))
-            ),
-        ];
+    ) => [.. plan.Graph!.Inputs.Zip(features, Feed).SelectMany(tensors => tensors)];
 
     /// <summary>Returns a batch's floats for each of the graph's inputs: N × H × W × C for an image, and otherwise N × W.</summary>
     public static List<torch.Tensor> Split(ModelPlan plan, Batch batch)
@@ -68,7 +60,7 @@ internal static class GraphFeed
         var rows = graph.InputsOf([tensor]).Any(input => input.Shape() is [1, ..]) ? 1 : ProbeRows;
         using var compiled = CompiledGraph.Compile(
             graph.Model,
-            [.. inputs.Select(input => input.Tensor.Name)],
+            [.. inputs.SelectMany(input => input.TensorNames())],
             [tensor],
             new Dictionary<string, torch.Tensor>(),
             torch.CPU
@@ -78,8 +70,18 @@ internal static class GraphFeed
         var shape = compiled
             .Run(
                 [
-                    .. inputs.Select(input =>
-                        torch.full([rows, .. input.RowShape], input.NeutralValue(), TypeOf(input))
+                    .. inputs.SelectMany(input =>
+                        Feed(
+                            input with
+                            {
+                                IsChannelsFirst = false,
+                            },
+                            torch.full(
+                                [rows, .. input.RowShape],
+                                input.NeutralValue(),
+                                torch.ScalarType.Float32
+                            )
+                        )
                     ),
                 ],
                 training: false
@@ -93,6 +95,21 @@ internal static class GraphFeed
             );
     }
 
+    private static IEnumerable<torch.Tensor> Feed(GraphInput input, torch.Tensor values)
+    {
+        if (input.Preprocessing is { PadId: not null } text)
+            return TokenBatches
+                .Pad(text, values)
+                .Zip(text.Tensors(), (tensor, declared) => tensor.to(TypeOf(declared)));
+
+        return
+        [
+            (values.Dimensions == 4 ? Pixels(values, input) : values)
+                .reshape([values.shape[0], .. input.RowShape])
+                .to(TypeOf(input.Preprocessing?.Values ?? input.Tensor)),
+        ];
+    }
+
     // Converting pixels leaves a rounding error, which a cast to integers would truncate.
     private static torch.Tensor Pixels(torch.Tensor pixels, GraphInput input)
     {
@@ -100,8 +117,8 @@ internal static class GraphFeed
         return input.IsChannelsFirst ? values.permute(0, 3, 1, 2) : values;
     }
 
-    private static torch.ScalarType TypeOf(GraphInput input) =>
-        input.Tensor.Datatype switch
+    private static torch.ScalarType TypeOf(TensorSignature tensor) =>
+        tensor.Datatype switch
         {
             "FP32" => torch.ScalarType.Float32,
             "FP64" => torch.ScalarType.Float64,

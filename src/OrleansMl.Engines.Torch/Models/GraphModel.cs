@@ -32,7 +32,7 @@ internal sealed class GraphModel : TrainableModel
     {
         (_source, _graph, _readouts) = (source, plan.Graph!, plan.Graph!.Readouts());
         var assembly = GraphAssembly.ForTraining(source, _graph);
-        List<string> inputs = [.. _graph.Inputs.Select(input => input.Tensor.Name)];
+        List<string> inputs = [.. _graph.Inputs.SelectMany(input => input.TensorNames())];
         List<string> embeddings = [.. _graph.Inputs.SelectMany(input => input.Embeddings)];
         var weights = _graph
             .AllWeights()
@@ -57,9 +57,7 @@ internal sealed class GraphModel : TrainableModel
                 _graph.Heads,
                 (head, read) =>
                     (
-                        _readouts
-                            .TakeWhile(readout => readout != read.Readout)
-                            .Sum(readout => (long)readout.Width) + read.Start,
+                        (long)_graph.StartOf(read),
                         (long)read.Width,
                         compiler.Compile(ParameterNames.Head(head.Name), head.Layers)
                     )
@@ -114,8 +112,26 @@ internal sealed class GraphModel : TrainableModel
     /// <inheritdoc/>
     public override torch.Tensor Combine(Batch batch, bool training)
     {
-        var inputs = GraphFeed.Of(Plan, batch);
-        return Combine([.. inputs, .. LookUp(inputs)], training);
+        var features = GraphFeed.Split(Plan, batch);
+        var texts = _graph
+            .Inputs.Zip(features)
+            .Where(pair => pair.First.Preprocessing?.HasVariableLength() == true)
+            .Select(pair => (pair.First.Preprocessing!, pair.Second))
+            .ToList();
+        if (texts.Count == 0 || TokenBatches.Group(texts) is not [_, _, ..] groups)
+            return RunTogether(features);
+
+        var indices = groups.Select(rows => torch.tensor(rows).to(features[0].device)).ToList();
+        var outputs = indices.ConvertAll(rows =>
+            RunTogether(features.ConvertAll(feature => feature.index_select(0, rows)))
+        );
+        return torch.cat(outputs, 0).index_select(0, torch.cat(indices, 0).argsort());
+
+        torch.Tensor RunTogether(List<torch.Tensor> values)
+        {
+            var inputs = GraphFeed.Of(Plan, values);
+            return Combine([.. inputs, .. LookUp(inputs)], training);
+        }
     }
 
     /// <summary>Runs the trunk on the graph's inputs, followed by tensors like those of <see cref="LookUp"/>.</summary>
@@ -214,7 +230,11 @@ internal sealed class GraphModel : TrainableModel
 
     /// <summary>Removes the dimension that <see cref="LookUp"/> added to the embeddings.</summary>
     private List<torch.Tensor> Flatten(IReadOnlyList<torch.Tensor> inputs) =>
-        [.. inputs.Select((x, i) => i < _graph.Inputs.Count ? x : x.flatten(0, 1))];
+        [
+            .. inputs.Select(
+                (x, i) => _lookups is null || i < _graph.Inputs.Count ? x : x.flatten(0, 1)
+            ),
+        ];
 
     private torch.Tensor Run(IReadOnlyList<torch.Tensor> inputs, bool training)
     {

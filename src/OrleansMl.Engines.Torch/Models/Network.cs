@@ -32,7 +32,7 @@ internal sealed class Network : TrainableModel
                             ParameterNames.Encoder(group.Inputs[0].Name),
                             group.Inputs[0].Encoder
                         ),
-                        group.Inputs[0].Transform is ImageTransform
+                        group.Inputs[0] is { Transform: ImageTransform, Tuning: null }
                     )
                 ),
         ];

@@ -35,10 +35,11 @@ internal abstract class TrainableModel : IDisposable
                 device,
                 plan.Trainer.Precision is TrainingPrecision.Bf16
             )
-            : new Network(
-                plan.Model,
-                NetworkParameters.Initialize(plan.Model, plan.Trainer.Seed, device)
-            );
+        : plan.Model.RunsEncoders() ? EncoderNetwork.Load(plan, device)
+        : new Network(
+            plan.Model,
+            NetworkParameters.Initialize(plan.Model, plan.Trainer.Seed, device)
+        );
 
     /// <summary>Runs the trunk, and returns rows × features.</summary>
     public abstract torch.Tensor Combine(Batch batch, bool training);

@@ -87,7 +87,10 @@ internal sealed class RowScreening(
                 $"Screening needs {ByteSize.Format(bytes)} to hold all rows of {job.Dataset.Id} in memory. That is more than the allowed {100 * budget.DatasetShare:0}% of {budget}. Exclude columns, screen the data in parts, or raise the memory limit."
             );
 
-        var loader = new TableLoader(new AllRowsReader(reader, job.Dataset), pulse: _pulse.Beat);
+        var loader = new TableLoader(new AllRowsReader(reader, job.Dataset), pulse: _pulse.Beat)
+        {
+            Images = job.OpenImages(),
+        };
         return
         [
             .. plan.Models.Select(model =>
@@ -115,14 +118,14 @@ internal sealed class RowScreening(
         List<SuspectedBackdoor> backdoors = [];
         foreach (var input in InputSlice.Of(model, table))
         {
-            if (input.Column is not FeatureColumn.Image { Transform: var shape, Pixels: var store })
+            if (input.Column is not FeatureColumn.Image { Transform: var shape } column)
                 continue;
 
             var images = new LabeledImages(
                 shape.Height,
                 shape.Width,
                 shape.Channels,
-                row => store[row],
+                column.Pixels,
                 labels,
                 classes.Count
             );

@@ -44,9 +44,7 @@ internal sealed class DesignRows
         Places = [.. places];
         Values = new double[ChunkRows * Numbers];
         Marks = new int[ChunkRows * _marked.Count];
-        _pixels = new float[
-            _dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Pixels.Width) ?? 0
-        ];
+        _pixels = new float[_dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Length) ?? 0];
         _sparse = new(() => SparseNumbers.TryCreate(this));
     }
 
@@ -86,7 +84,7 @@ internal sealed class DesignRows
                 var to = Values.AsSpan((i * Numbers) + place);
                 if (column is FeatureColumn.Image image)
                 {
-                    pixels!.Convert(image.Pixels[start + i], 1, _pixels);
+                    pixels!.Convert(image.Pixels(start + i), 1, _pixels);
                     Planes(_pixels, image.Transform.Channels, to);
                     continue;
                 }

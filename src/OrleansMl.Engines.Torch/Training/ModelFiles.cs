@@ -74,7 +74,14 @@ internal sealed class ModelFiles(string folder, Func<FrozenEncoder, EncoderFile>
             OnnxExporter.Write(
                 models,
                 stream,
-                input => input.FindFrozenEncoder() is { } frozen ? encoders!(frozen).Read() : null
+                input =>
+                    input.FindEncoder() is { } encoder
+                        ? GraphExporter.WithTunedWeights(
+                            encoders!(encoder).Read(),
+                            input,
+                            models[0]
+                        )
+                        : null
             );
         new SafetensorsFile(
             [

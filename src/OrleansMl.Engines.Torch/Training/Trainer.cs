@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Core.Training.Sharing;
@@ -34,6 +35,7 @@ internal sealed class Trainer : TrainingAttempt
     private readonly ShuffleBuffer? _buffer;
     private readonly Continuation? _continuation;
     private readonly HeadLoss _loss;
+    private readonly Func<string, double> _multipliers;
     private readonly Consolidation? _consolidation;
     private readonly Distillation? _distillation;
     private readonly StepExtensions _extensions;
@@ -61,7 +63,8 @@ internal sealed class Trainer : TrainingAttempt
         TimeProvider time,
         MicroBatcher batcher,
         ITrainingRounds? rounds = null,
-        Func<StepContext, NetworkRecorder>? record = null
+        Func<StepContext, NetworkRecorder>? record = null,
+        Action<StepContext, ITrainingObserver>? initialize = null
     )
         : base(job, plan, tables, observer, time, batcher)
     {
@@ -93,6 +96,11 @@ internal sealed class Trainer : TrainingAttempt
         if (_continuation is { Distillation: > 0 })
             _distillation = new(Network, plan, Device);
         var context = new StepContext(job, plan, tables, _length, Network, _loss, batcher);
+        if (job is { ResumeFrom: null, Part.Follows: false })
+            initialize?.Invoke(context, observer);
+        _multipliers = EncoderDefaults.MultipliersOf(plan);
+        if (plan.Model.RunsEncoders())
+            _optimizer.SetShares(_multipliers);
         _extensions = new(context);
         _recorder = record?.Invoke(context);
         if (rounds is not null && _workers is not null && !_part.Follows)
@@ -356,7 +364,7 @@ internal sealed class Trainer : TrainingAttempt
             return;
 
         var rates = _continuation.Rates;
-        _optimizer.SetShares(name => rates.Of(name, epoch));
+        _optimizer.SetShares(name => rates.Of(name, epoch) * _multipliers(name));
 
         // Restored moments are not zero, so a frozen parameter continues from them.
         if (_restoredSteps == 0)

@@ -365,7 +365,7 @@ public sealed class RunSubmission(
         var pinned = await encoders.PinWithInheritedAsync(config, cancellationToken);
         var (start, planned) = await encoders.UseAsync(pinned, PlanWithAsync, cancellationToken);
         var used = config.EncoderReferences.Concat(
-            planned.Model.Inputs.Select(input => input.FindFrozenEncoder()?.Version)
+            planned.Model.Inputs.Select(input => input.FindEncoder()?.Version)
         );
         return (data, planned, start, [.. pinned.IntersectBy(used, encoder => encoder.Reference)]);
 

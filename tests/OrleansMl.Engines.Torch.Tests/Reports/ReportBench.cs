@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Reports.Rows;
@@ -135,7 +136,7 @@ internal sealed class ReportBench(MemoryDataset data, string label) : IDisposabl
             rows,
             new SectionWriter("report"),
             TimeProvider.System
-        ).Complete(context, _sessions[^1]) with
+        ).Complete(context, _sessions[^1], new PackedImages([], File.OpenRead)) with
         {
             PredictionBudget = 20_000,
         };

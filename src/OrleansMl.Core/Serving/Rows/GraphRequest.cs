@@ -26,6 +26,9 @@ public static class GraphRequest
 
     private static InferenceTensor Of(GraphInput input, List<InferenceTensor> features)
     {
+        if (input.Preprocessing is not null)
+            return features[0] with { Name = input.Tensor.Name };
+
         var rows = (int)features[0].Shape[0];
         var columns = features.ConvertAll(TensorValues.Numbers);
         var datatype = input.Tensor.Datatype;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Regression;
 using OrleansMl.Core.Training.Architectures.SmallTables;
@@ -57,6 +58,7 @@ internal static class AutomaticSettings
             ? RepresentationKeys.Decide(config, dataset, start)
             : (config, []);
         var (decided, chosen) = DecideSteps(shaped, dataset, start);
+        (decided, chosen) = ImageFileInputs.ApplyDefaults(decided, chosen, dataset);
         return (decided, [.. shape, .. chosen]);
     }
 
@@ -123,7 +125,6 @@ internal static class AutomaticSettings
     /// <summary>Whether nothing but weighted sums stands between the inputs and the outputs, and the losses are those that Newton's method is for.</summary>
     public static bool IsLinear(TrainingConfig config) =>
         config.Combiner.Hidden.Count == 0
-        && !config.TrainsEncoders
         && config
             .Inputs.Select((input, i) => (input, i))
             .All(p =>
@@ -384,7 +385,9 @@ internal static class AutomaticSettings
             config.EncoderOf(input) is { } encoder ? encoder.Width()
             : input.Type is FeatureType.Image or FeatureType.Vector
             && columns.TryGetValue(input.Column, out var column)
-                ? column.Shape.Aggregate(1L, (product, side) => product * side)
+                ? ImageFileInputs
+                    .ShapeOf(input, column)
+                    .Aggregate(1L, (product, side) => product * side)
             : input.Preprocessing is TextPreprocessing words ? TextDefaults.SolvedWidth(words)
             : input.Preprocessing is TagPreprocessing tags ? tags.MaxValues
             : 1

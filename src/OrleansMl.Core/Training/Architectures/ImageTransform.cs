@@ -1,3 +1,5 @@
+using OrleansMl.Core.Preprocessing;
+
 namespace OrleansMl.Core.Training.Architectures;
 
 /// <summary>UINT8 N×H×W×C → float N×C×H×W: (x / 255 − mean) / deviation, a channel at a time.</summary>
@@ -12,4 +14,8 @@ public sealed record ImageTransform(
     int Channels,
     IReadOnlyList<float> Mean,
     IReadOnlyList<float> Deviation
-) : InputTransform;
+) : InputTransform
+{
+    /// <summary>How image files are brought to this size; null if the column holds pixels.</summary>
+    public ImageResize? Resize { get; init; }
+}

@@ -24,6 +24,15 @@ public sealed record InputPlan(
     /// <summary>The value that replaces a missing one when rows are scored; see <see cref="Contracts.Models.TensorSignature.ImputedValue"/>.</summary>
     public string? ImputedValue { get; init; }
 
-    /// <summary>Returns the input's frozen pretrained encoder, or null.</summary>
-    public FrozenEncoder? FindFrozenEncoder() => (Transform as VectorTransform)?.Encoder;
+    /// <summary>The pretrained encoder as a model without heads, if every training step runs it; otherwise null.</summary>
+    public ModelPlan? Tuning { get; init; }
+
+    /// <summary>Returns the input's pretrained encoder if its embeddings are computed only once; otherwise null.</summary>
+    public FrozenEncoder? FindFrozenEncoder() => Tuning is null ? FindEncoder() : null;
+
+    /// <summary>Returns the version of the input's pretrained encoder, before any fine-tuning; null if it has none.</summary>
+    public FrozenEncoder? FindEncoder() => (Transform as VectorTransform)?.Encoder;
+
+    /// <summary>Returns the transform that is applied once per row, before training.</summary>
+    public InputTransform RowTransform() => Tuning?.Inputs[0].Transform ?? Transform;
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
@@ -48,6 +49,12 @@ internal static class InputPlanner
                 ? PretrainedInputs.Plan(encoder, column)
                 : null,
             FeatureType.Category => Category(input, column, knowsMissing),
+            FeatureType.Image when column.Kind is ColumnKind.ImageFile => CheckMissing(
+                input,
+                column
+            )
+                ? ImageFileInputs.Plan(input, column, then)
+                : null,
             FeatureType.Image => Image(input, column),
             FeatureType.Vector => Vector(input, column),
             FeatureType.Number => Number(input, column),
@@ -229,6 +236,16 @@ internal static class InputPlanner
             );
         if (!CheckMissing(input, column))
             return null;
+        if (
+            input.Preprocessing
+            is ImagePreprocessing
+                and not { Height: null, Width: null, Grayscale: null }
+        )
+            return column.Refuse<ImageTransform>(
+                "preprocessing",
+                $"only image files are resized, but '{column.Name}' contains pixels of a fixed size; remove height, width and grayscale."
+            );
+
         var channels = column.Column.Shape[2];
         var scaling = Scaling.Of(column.Train, input.Preprocessing.Scaling);
         return new ImageTransform(

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -10,6 +11,7 @@ namespace OrleansMl.Core.Training.Architectures;
 [JsonDerivedType(typeof(NumberTransform), "number")]
 [JsonDerivedType(typeof(TagsTransform), "tags")]
 [JsonDerivedType(typeof(TextTransform), "text")]
+[JsonDerivedType(typeof(TokenTransform), "tokens")]
 [JsonDerivedType(typeof(VectorTransform), "vector")]
 public abstract record InputTransform
 {

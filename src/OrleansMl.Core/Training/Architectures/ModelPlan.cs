@@ -25,6 +25,15 @@ public sealed record ModelPlan(
     /// <summary>Returns whether the model is kernel ridge regression.</summary>
     public bool IsKernel() => Combiner is [KernelLayer];
 
-    /// <summary>Returns whether an input is computed by a frozen pretrained encoder.</summary>
-    public bool HasFrozenEncoders() => Inputs.Any(input => input.FindFrozenEncoder() is not null);
+    /// <summary>Returns whether every training step runs a pretrained image or text model.</summary>
+    public bool RunsEncoders() =>
+        Graph?.Inputs.Any(input => input.Preprocessing is not null)
+        ?? Inputs.Any(input => input.Tuning is not null);
+
+    /// <summary>Returns whether training reads the pixels of image files.</summary>
+    public bool DecodesImages() =>
+        Inputs.Any(input => input.RowTransform() is ImageTransform { Resize: not null });
+
+    /// <summary>Returns whether its weights or activations may fill a worker's memory, however small its table is.</summary>
+    public bool IsMemoryIntensive() => Graph is not null || RunsEncoders() || DecodesImages();
 }

@@ -62,11 +62,33 @@ public static class ParameterNames
         ArgumentNullException.ThrowIfNull(plan);
         return
         [
-            .. plan.Graph?.Parameters() ?? [],
+            .. OfGraphs(plan),
             .. plan.Inputs.SelectMany(input => OfLayers(Encoder(input.Name), input.Encoder)),
             .. OfLayers(Combiner, plan.Combiner),
             .. plan.Heads.SelectMany(head => OfLayers(Head(head.Name), head.Layers)),
         ];
+    }
+
+    /// <summary>Returns the arrays that training changes in an imported graph or in pretrained encoders.</summary>
+    public static IEnumerable<ParameterSpec> OfGraphs(ModelPlan plan) =>
+        plan.Graph?.Parameters() ?? plan.Inputs.SelectMany(OfTuning);
+
+    /// <summary>Returns the arrays that training changes in an input's pretrained encoder.</summary>
+    public static IEnumerable<ParameterSpec> OfTuning(InputPlan input)
+    {
+        var weights = input.Tuning?.Graph!.AllWeights().ToList() ?? [];
+        var byPath = weights.ToLookup(weight => weight.Path);
+
+        // Learning rate multipliers select layers by their paths, but only the initializers' names are unique.
+        return weights.Select(weight =>
+            weight.ToSpec() with
+            {
+                Name = Parameter(
+                    Encoder(input.Name),
+                    byPath[weight.Path].Skip(1).Any() ? $"{weight.Path}.{weight.Name}" : weight.Path
+                ),
+            }
+        );
     }
 
     /// <summary>Every array of a list of layers.</summary>

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Architectures;
 
@@ -22,7 +23,7 @@ public static class PlanSignature
         {
             RowByRow =
                 plan.Graph?.IsRowByRow
-                ?? plan.Inputs.Any(input => input.FindFrozenEncoder() is { IsRowByRow: true }),
+                ?? plan.Inputs.Any(input => input.FindEncoder() is { IsRowByRow: true }),
             Inputs =
             [
                 .. plan.Graph?.Inputs.Select(input => input.Tensor)
@@ -102,6 +103,15 @@ public static class PlanSignature
     public static TensorSignature Input(InputPlan input) =>
         input.Transform switch
         {
+            ImageTransform { Resize: not null } or TokenTransform => Tensor(
+                input.Name,
+                "BYTES",
+                -1,
+                1
+            ) with
+            {
+                Preprocessed = true,
+            },
             ImageTransform image => Tensor(
                 input.Name,
                 "UINT8",

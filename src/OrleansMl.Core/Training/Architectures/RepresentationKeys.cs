@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Continuing;
@@ -39,8 +40,13 @@ internal static class RepresentationKeys
         if (!config.HasKey("trainer.augmentation"))
         {
             var side = dataset
-                .Schema.Where(column => inputs.Any(input => input.Column == column.Name))
-                .SelectMany(column => column.Shape.Take(2))
+                .Schema.Join(
+                    inputs,
+                    column => column.Name,
+                    input => input.Column,
+                    (column, input) => ImageFileInputs.ShapeOf(input, column)
+                )
+                .SelectMany(shape => shape.Take(2))
                 .DefaultIfEmpty()
                 .Min();
             var altered = new AugmentationConfig

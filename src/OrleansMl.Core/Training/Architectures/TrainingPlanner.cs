@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Adversarial;
+using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Kernels;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Architectures.Regression;
@@ -89,6 +90,7 @@ public static class TrainingPlanner
         );
         PretrainedInputs.Check(listed, dataset, reading);
         ProbabilisticTargets.CheckInputs(listed, dataset, reading);
+        EncoderTuning.Check(listed, reading);
         KernelPlanner.Check(listed, reading);
         StartRules.Check(listed, dataset, start, reading);
         DeclaredStatistics.RequireDeclared(listed, dataset, reading);
@@ -96,7 +98,9 @@ public static class TrainingPlanner
         (listed, var inherited) = InheritedTreeSettings.Apply(listed, start);
         (listed, var texts) = TextDefaults.Decide(listed, dataset.Rows, start, reading);
         var (completed, chosen) =
-            start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
+            EncoderDefaults.AppliesTo(listed, start)
+                ? EncoderDefaults.Decide(listed, dataset, start)
+            : start?.Graph is not null ? GraphDefaults.Decide(listed, dataset, start)
             : dataDecides ? AutomaticSettings.Decide(listed, dataset, start)
             : (listed, []);
         plan =
@@ -143,6 +147,9 @@ public static class TrainingPlanner
                         ? []
                         : ProbabilisticTargets.Notes(plan.Model, dataset),
                     .. adversarial,
+                    .. EncoderTuning.Notes(plan.Model),
+                    .. EncoderDefaults.Notes(plan),
+                    .. ImageFileInputs.Notes(plan.Model).Except(plan.Notes),
                     .. PretrainedInputs.Notes(plan.Model).Except(plan.Notes),
                     .. KernelPlanner.Notes(config).Except(plan.Notes),
                     // Members look at the columns themselves.
@@ -181,9 +188,9 @@ public static class TrainingPlanner
             )
             .Select(
                 (input, i) =>
-                    input is null || trees is null
-                        ? input
-                        : TreeInputs.Of(input, config.Inputs[i], start?.Input(input.Name))
+                    input is null ? null
+                    : trees is null ? EncoderTuning.Plan(input, config, i, start, reading)
+                    : TreeInputs.Of(input, config.Inputs[i], start?.Input(input.Name))
             )
             .ToList();
         var combiner = new LayerStack(inputs.Sum(i => (long)(i?.Width ?? 1)), "combiner", reading);
@@ -274,6 +281,7 @@ public static class TrainingPlanner
     )
     {
         CheckModel(model, config, reading);
+        PreprocessedInputs.CheckSettings(config, model, reading);
         ThresholdPlanner.Check(config, model, columns, reading);
         return new TrainingPlan(config.Name, model, config.Trainer)
         {
@@ -396,7 +404,7 @@ public static class TrainingPlanner
             );
         if (config.Trainer.Augmentation is not { CropPadding: > 0 and var padding })
             return;
-        foreach (var image in model.Inputs.Select(i => i.Transform).OfType<ImageTransform>())
+        foreach (var image in model.Inputs.Select(i => i.RowTransform()).OfType<ImageTransform>())
         {
             if (padding >= Math.Min(image.Height, image.Width))
             {

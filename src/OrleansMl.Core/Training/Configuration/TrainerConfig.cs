@@ -58,7 +58,7 @@ public sealed record TrainerConfig
 
     /// <summary>The precision of the training steps of an imported graph.</summary>
     [Key(
-        "For an imported model: 'bf16' runs the matrix products and convolutions of training steps in bfloat16, on slots that support it. Weights, evaluation and the served model stay FP32."
+        "For an imported model or a trainable encoder: 'bf16' runs the matrix products and convolutions of training steps in bfloat16, on slots that support it. Weights, evaluation and the served model stay FP32."
     )]
     public TrainingPrecision Precision { get; init; }
 

@@ -115,7 +115,7 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>The low-rank adapters to train; null: the weights themselves are trained.</summary>
     [Key(
-        "For an imported model: train low-rank adapters (LoRA) on its matrix products instead of the weights. The final layer is trained in full. The adapters are merged into the weights for serving."
+        "For an imported model or a pretrained encoder: train low-rank adapters (LoRA) on its matrix products instead of the weights. The final layer is trained in full. The adapters are merged into the weights for serving."
     )]
     [Form(typeof(ShorthandMappingRule), typeof(LoraConfig))]
     public LoraConfig? Lora { get; init; }
@@ -184,11 +184,7 @@ public sealed record TrainingConfig : IUsesResources
     public IReadOnlyList<EncoderFile> Encoders { get; init; } = [];
 
     /// <summary>Whether a pretrained encoder is fine-tuned, in full or with LoRA.</summary>
-    public bool TrainsEncoders =>
-        Inputs.Any(input =>
-            input.Encoder.Kind is EncoderKind.Pretrained
-            && (input.Encoder.Trainable || Lora is not null)
-        );
+    public bool TrainsEncoders => Inputs.Any(TrainsEncoder);
 
     /// <summary>Whether release 0.1.0 would refuse it.</summary>
     public bool IsSince010 =>
@@ -247,6 +243,17 @@ public sealed record TrainingConfig : IUsesResources
 
     /// <summary>Whether a key stands in the YAML, its value the default or not.</summary>
     internal bool HasKey(string path) => Places.ContainsKey(path);
+
+    /// <summary>Returns whether an input's encoder is fine-tuned. With <c>lora</c>, that is the default.</summary>
+    internal bool TrainsEncoder(InputFeatureConfig input) =>
+        input.Encoder.Kind is EncoderKind.Pretrained
+        && (
+            input.Encoder.Trainable
+            || (
+                Lora is not null
+                && !HasKey($"input_features[{Inputs.ToList().IndexOf(input)}].encoder.trainable")
+            )
+        );
 
     /// <summary>Returns an input's pretrained encoder; null if it has none, or if that was not resolved.</summary>
     public EncoderFile? EncoderOf(InputFeatureConfig input) => FindEncoder(input.Encoder.Model);

@@ -17,10 +17,18 @@ internal static class StartRules
         PlanReading reading
     )
     {
-        foreach (var key in start?.Graph is null ? config.GraphKeys : [])
+        var keys = config.GraphKeys.Where(key =>
+            !config.TrainsEncoders || key is not ("lora" or "trainer.precision")
+        );
+        foreach (var key in start?.Graph is null ? keys : [])
             reading.ReportKey(
                 key,
                 "this setting applies only to the fine-tuning of an imported ONNX model; name one in start_from, or remove the setting."
+                    + (
+                        key is "lora" or "trainer.precision"
+                            ? " It also applies to a trainable pretrained encoder."
+                            : ""
+                    )
             );
 
         if (config.StartFrom is null)

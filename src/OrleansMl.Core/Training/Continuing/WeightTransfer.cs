@@ -201,6 +201,9 @@ public sealed class WeightTransfer
     {
         if (WarmStartTransforms.Continue(now.Transform, then.Transform) is null)
             return null;
+        foreach (var tuned in ParameterNames.OfTuning(then))
+            _parameters[tuned.Name] = new ParameterTransfer();
+
         var places = WarmStartTransforms.Places(now.Transform, then.Transform);
         // Without an encoder, or with one that only spreads an index, the features are those of the transform.
         var list = ParameterNames.Encoder(now.Name);

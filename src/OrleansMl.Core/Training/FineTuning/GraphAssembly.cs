@@ -27,10 +27,9 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
             .. plan.Readouts().Select(readout => plan.FinalName(readout.Tensor)),
             .. plan.KeptOutputs.Select(output => output.Name),
         ]);
-        model.Graph.Input.RemoveWhere(input =>
-            plan.Inputs.All(bound => bound.Tensor.Name != input.Name)
-        );
+        model.Graph.Input.RemoveWhere(input => plan.Inputs.All(bound => !bound.Fills(input.Name)));
 
+        PreprocessedInputs.UpdateMetadata(model, plan);
         var writer = new GraphWriter(model.Graph);
         return new(
             model,

@@ -24,7 +24,12 @@ internal static class GraphColumns
         var available = dataset
             .Schema.Where(column => !except.Contains(column.Name) && !targets.Contains(column.Name))
             .ToList();
-        var used = Choose(available.FindAll(column => TypeOf(column) is not null), start.Signature);
+        var used = Choose(
+            available.FindAll(column =>
+                TypeOf(column) is not null && IsReadable(column, start.Signature)
+            ),
+            start.Signature
+        );
 
         var names = new FeatureNames(config.Outputs.Select(output => output.Name)).Of([
             .. used.Select(column => column.Name),
@@ -74,12 +79,20 @@ internal static class GraphColumns
         return tensors.Count > 0 ? tensors : columns;
     }
 
+    private static bool IsReadable(DatasetColumn column, ModelSignature signature) =>
+        signature.Inputs.Any(input =>
+            input.Preprocessed
+                ? input.Kind == column.Kind
+                : column.Kind is not (ColumnKind.Text or ColumnKind.ImageFile)
+        );
+
     private static FeatureType? TypeOf(DatasetColumn column) =>
         column.Kind switch
         {
             ColumnKind.Number or ColumnKind.Integer => FeatureType.Number,
             ColumnKind.Boolean => FeatureType.Binary,
-            ColumnKind.Image => FeatureType.Image,
+            ColumnKind.Image or ColumnKind.ImageFile => FeatureType.Image,
+            ColumnKind.Text => FeatureType.Text,
             ColumnKind.Vector => FeatureType.Vector,
             _ => null,
         };

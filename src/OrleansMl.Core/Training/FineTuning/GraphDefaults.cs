@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
@@ -34,38 +33,33 @@ internal static class GraphDefaults
         ModelStart start
     )
     {
-        var rows = RowsOf(dataset, "train");
-        List<ChosenKey> chosen = [];
-        if (config.Rows is LearntRows.New)
-        {
-            (config, chosen) = AutomaticSettings.Replay(config, dataset, start);
-            rows = Math.Min(
-                rows,
-                AutomaticSettings.NewTrainingRows(dataset, start) + (config.Replay ?? 0)
-            );
-        }
-
+        (config, var chosen, var rows) = ChooseRows(config, dataset, start);
         var isLarge =
             start.Graph!.Source.Parameters.Sum(parameter => parameter.Elements()) >= LargeModel;
         var trainsFew =
             config.Lora is not null
             || config.StartFrom?.Rates.GetValueOrDefault(LearningRateMultipliers.Trunk, 1) == 0;
         var trainer = config.Trainer;
-        var batchSize = Choose("batch_size", trainer.BatchSize, BatchSizeOf(config, rows));
+        var choices = new TrainerChoices(config, chosen);
+        var batchSize = choices.Choose("batch_size", trainer.BatchSize, BatchSizeOf(config, rows));
         trainer = trainer with
         {
             BatchSize = batchSize,
-            EvaluationBatchSize = Choose(
+            EvaluationBatchSize = choices.Choose(
                 "evaluation_batch_size",
                 trainer.EvaluationBatchSize,
                 Math.Min(EvaluationBatchSize, Math.Max(2 * batchSize, 16))
             ),
             Epochs = config.Online is null
-                ? Choose("epochs", trainer.Epochs, EpochsOf(config, rows, batchSize, isLarge))
+                ? choices.Choose(
+                    "epochs",
+                    trainer.Epochs,
+                    EpochsOf(config, rows, batchSize, isLarge)
+                )
                 : trainer.Epochs,
             Optimizer = trainer.Optimizer with
             {
-                LearningRate = Choose(
+                LearningRate = choices.Choose(
                     "optimizer.learning_rate",
                     trainer.Optimizer.LearningRate,
                     isLarge && !trainsFew ? CarefulRate : FastRate
@@ -89,22 +83,29 @@ internal static class GraphDefaults
             );
         }
         return (config with { Trainer = trainer, Workers = WorkersOf(config, chosen) }, chosen);
+    }
 
-        T Choose<T>(string key, T configured, T value)
-            where T : IFormattable
-        {
-            if (config.HasKey($"trainer.{key}"))
-                return configured;
+    /// <summary>Chooses the replay of an incremental run, and estimates the rows of an epoch.</summary>
+    public static (TrainingConfig Config, List<ChosenKey> Chosen, long Rows) ChooseRows(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart? start
+    )
+    {
+        var rows = RowsOf(dataset, "train");
+        if (start is null || config.Rows is not LearntRows.New)
+            return (config, [], rows);
 
-            chosen.Add(
-                new ChosenKey($"trainer.{key}", value.ToString(null, CultureInfo.InvariantCulture))
-            );
-            return value;
-        }
+        (config, var chosen) = AutomaticSettings.Replay(config, dataset, start);
+        return (
+            config,
+            chosen,
+            Math.Min(rows, AutomaticSettings.NewTrainingRows(dataset, start) + (config.Replay ?? 0))
+        );
     }
 
     /// <summary>Averages the workers' updates plainly. The outer momentum that speeds up a training from scratch makes adapters diverge.</summary>
-    private static WorkersConfig? WorkersOf(TrainingConfig config, List<ChosenKey> chosen)
+    public static WorkersConfig? WorkersOf(TrainingConfig config, List<ChosenKey> chosen)
     {
         if (
             config.Workers is not { } workers
@@ -146,6 +147,7 @@ internal static class GraphDefaults
             : StepDefaults.Epochs(rows, batchSize);
     }
 
-    private static long RowsOf(DatasetManifest dataset, string split) =>
+    /// <summary>Returns the number of rows in a split.</summary>
+    public static long RowsOf(DatasetManifest dataset, string split) =>
         dataset.Statistics.FirstOrDefault(statistics => statistics.Split == split)?.Rows ?? 0;
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
 using OrleansMl.Core.Training.Configuration;
@@ -83,6 +84,10 @@ internal sealed class GraphHeadPlanner(
     {
         // Among several targets, only a name says which one the model was built for.
         if (From.Cut is not null || (config.Outputs.Count > 1 && !isNamed))
+            return [];
+
+        // An embedding may have as many elements as there are classes.
+        if (tensor == Encoders.Output && Encoders.InputOf(Graph.Signature) is not null)
             return [];
 
         var logits =

@@ -17,6 +17,16 @@ public sealed record GraphInput(
     /// <summary>The tensors in which the graph looks up an embedding for each element. Only reports list them, to differentiate there.</summary>
     public IReadOnlyList<string> Embeddings { get; init; } = [];
 
+    /// <summary>The graph inputs behind an image file or a text; null if the tensor reaches the graph unchanged.</summary>
+    public GraphPreprocessing? Preprocessing { get; init; }
+
+    /// <summary>Returns the names of the graph inputs that it fills.</summary>
+    public IEnumerable<string> TensorNames() =>
+        (Preprocessing?.Tensors() ?? [Tensor]).Select(tensor => tensor.Name);
+
+    /// <summary>Returns whether it fills a graph input.</summary>
+    public bool Fills(string tensor) => TensorNames().Contains(tensor);
+
     /// <summary>Returns whether the graph takes floating-point numbers here, so that gradients exist.</summary>
     public bool IsContinuous() => Tensor.Datatype is "FP32" or "FP64";
 

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -18,6 +19,9 @@ internal sealed class GraphInputPlanner(
 )
 {
     private readonly List<InputPlan> _features = [];
+    private readonly IReadOnlyList<InputPreprocessing> _preprocessed = PreprocessedInputs.Of(
+        start.Source.Model
+    );
 
     /// <summary>The planned features, in the order in which the graph's inputs take them.</summary>
     public IReadOnlyList<InputPlan> Features => _features;
@@ -27,7 +31,10 @@ internal sealed class GraphInputPlanner(
     /// <summary>Returns the graph inputs that have features, or null when errors were reported.</summary>
     public IReadOnlyList<GraphInput>? Plan()
     {
-        var tensors = start.Source.Model.Graph.Input.Select(SignatureOf).ToList();
+        var tensors = start
+            .Source.Model.Graph.Input.Select(SignatureOf)
+            .DistinctBy(tensor => tensor.Name)
+            .ToList();
         var matched = tensors.ToDictionary(tensor => tensor.Name, ByName);
         var free = config.Inputs.Except(matched.Values.SelectMany(features => features)).ToList();
         var open = tensors.FindAll(tensor => matched[tensor.Name].Count == 0);
@@ -54,7 +61,11 @@ internal sealed class GraphInputPlanner(
         [
             .. tensors
                 .Where(tensor => matched[tensor.Name].Count > 0)
-                .Select(tensor => Plan(tensor, matched[tensor.Name])),
+                .Select(tensor =>
+                    tensor.Preprocessed
+                        ? PlanPreprocessed(tensor, matched[tensor.Name])
+                        : Plan(tensor, matched[tensor.Name])
+                ),
         ];
         return Reading.Failed ? null : [.. inputs.OfType<GraphInput>()];
     }
@@ -86,8 +97,11 @@ internal sealed class GraphInputPlanner(
 
     private TensorSignature SignatureOf(ValueInfoProto input)
     {
+        var name =
+            _preprocessed.FirstOrDefault(each => each.Tensors().Contains(input.Name))?.Name
+            ?? input.Name;
         var tensor =
-            start.Signature.Inputs.FirstOrDefault(each => each.Name == input.Name)
+            start.Signature.Inputs.FirstOrDefault(each => each.Name == name)
             ?? new TensorSignature
             {
                 Name = input.Name,
@@ -171,6 +185,47 @@ internal sealed class GraphInputPlanner(
         return new GraphInput(served, planned.Count, shape, isChannelsFirst);
     }
 
+    private GraphInput? PlanPreprocessed(TensorSignature tensor, List<InputFeatureConfig> features)
+    {
+        var (feature, path) = (features[0], PathOf(features[0]));
+        CheckUnprocessed(feature, path);
+        if (columns.Find(feature.Column, feature.Type, path) is not { } column)
+            return null;
+
+        var isText = tensor.Kind is ColumnKind.Text;
+        if (
+            features.Count > 1
+            || column.Kind != tensor.Kind
+            || feature.Type is not (FeatureType.Text or FeatureType.Image)
+        )
+            return column.Refuse<GraphInput>(
+                "type",
+                $"the graph's input '{tensor.Name}' takes one feature of type {(isText ? "text" : "image whose column contains files")}, but got {GraphText.Names(features.Select(each => each.Name))}. To combine an encoder with other columns, name it in the input's 'encoder' instead of start_from."
+            );
+        if (!isText && column.Missing > 0)
+            return column.Refuse<GraphInput>(
+                "column",
+                $"'{column.Name}' has no image in {Plurals.Count(column.Missing, "row")}; import the dataset without those rows."
+            );
+        if (config.HasKey($"{path}.preprocessing"))
+            return column.Refuse<GraphInput>(
+                "preprocessing",
+                "the model has its own preprocessing; remove this setting."
+            );
+
+        var (planned, input) = PreprocessedInputs.Plan(
+            start.Source,
+            _preprocessed.First(each => each.Name == tensor.Name),
+            feature.Name,
+            column.Column
+        );
+        _features.Add(planned);
+        return input with
+        {
+            Tensor = input.Tensor with { AllowsMissing = isText && column.MayLack },
+        };
+    }
+
     private static string Describe(TensorSignature tensor, List<InputPlan> planned, long values)
     {
         if (planned[0].Transform is ImageTransform image)
@@ -210,6 +265,12 @@ internal sealed class GraphInputPlanner(
         CheckUnprocessed(feature, path);
         if (columns.Find(feature.Column, feature.Type, path) is not { } column)
             return null;
+
+        if (column.Kind is ColumnKind.ImageFile)
+            return column.Refuse<InputPlan>(
+                "column",
+                $"'{column.Name}' contains image files, but the graph's input '{tensor.Name}' takes pixels; import the model again with its preprocessing."
+            );
 
         if (column.Missing > 0 && !(tensor.AllowsMissing && feature.Type is FeatureType.Number))
             return column.Refuse<InputPlan>(

@@ -124,7 +124,7 @@ internal static class GraphOutputs
         && !source.ParametersOf([output]).Except(source.ParametersOf(tensors)).Any()
         && source
             .InputsOf([output])
-            .All(needed => model.Graph!.Inputs.Any(input => input.Tensor.Name == needed.Name));
+            .All(needed => model.Graph!.Inputs.Any(input => input.Fills(needed.Name)));
 
     private static string FreeName(string name, HashSet<string> taken)
     {

@@ -36,6 +36,11 @@ public sealed record GraphPlan(
     public IReadOnlyList<GraphReadout> Readouts() =>
         [.. Heads.Select(head => head.Readout).Distinct()];
 
+    /// <summary>Returns the position of a head's first value in the trunk's output.</summary>
+    public int StartOf(GraphHead head) =>
+        Readouts().TakeWhile(readout => readout != head.Readout).Sum(readout => readout.Width)
+        + head.Start;
+
     /// <summary>Returns the changing initializers, followed by the adapters' factors.</summary>
     public IEnumerable<GraphWeight> AllWeights() =>
         Weights.Concat(Adapters.SelectMany(adapter => new[] { adapter.Down(), adapter.Up() }));

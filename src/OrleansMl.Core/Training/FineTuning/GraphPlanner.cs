@@ -49,11 +49,17 @@ internal static class GraphPlanner
         var graph = new GraphPlan(inputs, [.. heads.Select(head => head.Source)], [], [])
         {
             IsRowByRow = source.Model.Graph.Input.Any(input =>
-                input.Shape() is [1, ..] && inputs.Any(bound => bound.Tensor.Name == input.Name)
+                input.Shape() is [1, ..] && inputs.Any(bound => bound.Fills(input.Name))
             ),
             Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut,
         };
-        var weights = new GraphWeightPlanner(config, source, heads, reading);
+        var weights = new GraphWeightPlanner(
+            config,
+            source,
+            [.. graph.Readouts().Select(readout => readout.Tensor)],
+            heads,
+            reading
+        );
         var model = new ModelPlan(
             inputPlanner.Features,
             [],
@@ -152,7 +158,7 @@ internal static class GraphPlanner
             );
 
         var needed = source.InputsOf(tensors).Select(input => input.Name).ToList();
-        var given = inputs.Select(input => input.Tensor.Name).ToList();
+        var given = inputs.SelectMany(input => input.TensorNames()).ToList();
         if (needed.Except(given).ToList() is [_, ..] lacking)
             reading.ReportKey(
                 "input_features",
@@ -189,7 +195,11 @@ internal static class GraphPlanner
     )
     {
         var trained = planner.Trained();
-        var statistics = planner.StatisticsOf(trained);
+
+        // A pretrained image model keeps its statistics, as it does when it is an input's encoder.
+        var statistics = graph.Inputs.Any(input => input.Preprocessing is not null)
+            ? []
+            : planner.StatisticsOf(trained);
         if (config.Privacy is not null && statistics is [var first, ..])
             reading.ReportKey(
                 "privacy",
@@ -217,7 +227,7 @@ internal static class GraphPlanner
             : "";
         yield return $"Fine-tuning the ONNX graph of {start.Version}, which has {total:N0} parameters: {ParameterCount.Of(model):N0} are trained{adapters}.";
 
-        if (model.Inputs.Any(input => input.Transform is ImageTransform))
+        if (model.Inputs.Any(input => input.Transform is ImageTransform { Resize: null }))
             yield return "The graph gets pixel values from 0 to 255, in training and when it is served.";
         if (start.Graph!.Source.WasHalfPrecision)
             yield return $"{start.Version} uses 16-bit floats. The fine-tuned version stores, takes and returns FP32.";

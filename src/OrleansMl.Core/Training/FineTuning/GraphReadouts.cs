@@ -54,7 +54,7 @@ internal sealed class GraphReadouts(
 
         var isChannelsFirst = IsChannelsFirst(tensor, shape.Count + 1);
         var mask = inputs.FirstOrDefault(input =>
-            input.IsAttentionMask()
+            (input.IsAttentionMask() || input.Preprocessing?.Mask is not null)
             && input.RowShape is [var positions]
             && shape is [var length, _]
             && (length == positions || length < 0)
@@ -62,7 +62,10 @@ internal sealed class GraphReadouts(
         return new GraphReadout(tensor, pooling, WidthOf([isChannelsFirst ? shape[0] : shape[^1]]))
         {
             IsChannelsFirst = isChannelsFirst,
-            Mask = pooling is GraphPooling.Mean && !isChannelsFirst ? mask?.Tensor.Name : null,
+            Mask =
+                pooling is GraphPooling.Mean && !isChannelsFirst
+                    ? (mask?.Preprocessing?.Mask ?? mask?.Tensor)?.Name
+                    : null,
         };
     }
 
@@ -100,7 +103,7 @@ internal sealed class GraphReadouts(
         start.Source.FindObstacle([tensor]) is null
         && start
             .Source.InputsOf([tensor])
-            .All(needed => inputs.Any(input => input.Tensor.Name == needed.Name))
+            .All(needed => inputs.Any(input => input.Fills(needed.Name)))
             ? start.Measure?.Invoke(inputs, tensor)
             : null;
 

@@ -16,16 +16,17 @@ internal sealed class GraphWeightPlanner
     private readonly List<GraphWeight> _weights;
     private readonly LearningRateMultipliers _rates;
 
-    /// <summary>Looks at the parameters that the heads depend on.</summary>
+    /// <summary>Looks at the parameters that some tensors depend on.</summary>
     public GraphWeightPlanner(
         TrainingConfig config,
         TrainableGraph graph,
+        IReadOnlyList<string> tensors,
         IReadOnlyList<PlannedHead> heads,
         PlanReading reading
     )
     {
         (_config, _graph, _reading) = (config, graph, reading);
-        _parameters = graph.ParametersOf([.. heads.Select(head => head.Source.Readout.Tensor)]);
+        _parameters = graph.ParametersOf(tensors);
         var final = heads
             .Where(head => head.Head.Layers.Count == 0)
             .Select(head => FinalLayer.Find(graph.Index, head.Source.Readout.Tensor))

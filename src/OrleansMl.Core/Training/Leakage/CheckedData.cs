@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -40,6 +41,7 @@ internal sealed class CheckedData
                     input.Transform
                         is TextTransform
                             or TagsTransform
+                            or TokenTransform
                             or VectorTransform { Encoder.Type: FeatureType.Text }
                 )
                 .Select(input => input.Column),

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.FineTuning;
 
 namespace OrleansMl.Core.Training.Pretrained;
 
@@ -21,7 +22,7 @@ public static class EncoderGraphs
     {
         var prefix = $"{ParameterNames.Encoder(input)}.";
         var embedding = prefix + Encoders.Output;
-        var preprocessing = Rename(PreprocessingOf(encoder).Single(), input, prefix);
+        var preprocessing = Rename(PreprocessedInputs.Of(encoder).Single(), input, prefix);
         encoder = encoder.Clone();
         encoder.Graph.KeepOnly([Encoders.Output]);
         AlignOpsets(host, encoder, input);
@@ -44,7 +45,7 @@ public static class EncoderGraphs
         );
         host.SetMetadata(
             ModelPreprocessing.MetadataKey,
-            new ModelPreprocessing([.. PreprocessingOf(host), preprocessing]).ToJson()
+            new ModelPreprocessing([.. PreprocessedInputs.Of(host), preprocessing]).ToJson()
         );
         return embedding;
     }
@@ -70,11 +71,6 @@ public static class EncoderGraphs
             return $"{error.Message} Export it with opset {ExportOpset}.";
         }
     }
-
-    private static IReadOnlyList<InputPreprocessing> PreprocessingOf(OnnxModel model) =>
-        model.FindMetadata(ModelPreprocessing.MetadataKey) is { } json
-            ? ModelPreprocessing.Parse(json).Inputs
-            : [];
 
     private static InputPreprocessing Rename(
         InputPreprocessing original,

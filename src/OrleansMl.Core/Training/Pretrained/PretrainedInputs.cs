@@ -26,7 +26,7 @@ internal static class PretrainedInputs
         foreach (var (i, input) in config.Inputs.Index())
         {
             var path = $"input_features[{i}].encoder";
-            var earlier = start?.Input(input.Name)?.FindFrozenEncoder();
+            var earlier = start?.Input(input.Name)?.FindEncoder();
             var model =
                 shared.FirstOrDefault(name => config.FindEncoder(name)?.InputType() == input.Type)
                 ?? (earlier?.Type == input.Type ? earlier.Version : null);
@@ -44,11 +44,22 @@ internal static class PretrainedInputs
             if (model is null || config.HasKey(path))
                 continue;
 
+            var trainable = start?.Input(input.Name)?.Tuning?.Graph!.Weights.Count > 0;
             inputs[i] = input with
             {
-                Encoder = input.Encoder with { Kind = EncoderKind.Pretrained, Model = model },
+                Encoder = input.Encoder with
+                {
+                    Kind = EncoderKind.Pretrained,
+                    Model = model,
+                    Trainable = trainable,
+                },
             };
-            chosen.Add(new ChosenKey(path, $"{{ type: pretrained, model: \"{model}\" }}"));
+            chosen.Add(
+                new ChosenKey(
+                    path,
+                    $"{{ type: pretrained, model: \"{model}\"{(trainable ? ", trainable: true" : "")} }}"
+                )
+            );
         }
 
         foreach (
@@ -82,14 +93,7 @@ internal static class PretrainedInputs
         )
             CheckInput(config, input, $"input_features[{i}]", dataset, reading);
 
-        if (config.TrainsEncoders)
-            reading.ReportKey(
-                "",
-                "input_features",
-                "pretrained encoders cannot be fine-tuned; remove 'trainable' and 'lora'."
-            );
-        else
-            CheckFrozen(config, reading);
+        CheckSettings(config, reading);
     }
 
     /// <summary>Plans a frozen encoder's output as a vector. The worker fits the scaling once it has computed the embeddings.</summary>
@@ -160,32 +164,24 @@ internal static class PretrainedInputs
         static string Describe(FeatureType type) => type is FeatureType.Image ? "images" : "text";
     }
 
-    private static void CheckFrozen(TrainingConfig config, PlanReading reading)
+    private static void CheckSettings(TrainingConfig config, PlanReading reading)
     {
-        const string Cached =
-            "a frozen encoder embeds each row only once, so its inputs cannot vary between steps";
         Reject(
             "online",
             "online training does not support pretrained encoders; append the events to the dataset and train with 'rows: new' instead."
         );
         Reject(
             "privacy",
-            "differentially private training does not support pretrained encoders, because their embeddings are cached and scaled without noise."
+            "differentially private training does not support pretrained encoders, because their embeddings are scaled and fitted without noise."
         );
-        Reject("trainer.adversarial", $"{Cached}; remove this setting.");
-        if (
-            config.Inputs.Any(input =>
-                input is { Type: FeatureType.Image, Encoder.Kind: EncoderKind.Pretrained }
-            )
-        )
-            Reject(
-                "trainer.augmentation",
-                $"{Cached}; remove this setting, or set 'trainable: true' on the encoder."
-            );
+        Reject(
+            "trainer.adversarial",
+            "adversarial training does not support pretrained encoders; remove this setting."
+        );
         if (config.LearnsRepresentation)
             Reject(
                 "output_features",
-                $"representation learning compares augmented images, but {Cached}; use the cnn or resnet encoder."
+                "representation learning does not support pretrained encoders; use the cnn or resnet encoder."
             );
 
         void Reject(string key, string message)

@@ -33,7 +33,7 @@ internal sealed class FrozenEmbeddings(
     /// <summary>Embeds the labelled rows. Returns the plan with their scaling, or null if the silo asked for a handover.</summary>
     public TrainingPlan? Prepare(TrainingPlan plan, IInferenceEngine? engine)
     {
-        if (!plan.Model.HasFrozenEncoders())
+        if (plan.Model.Inputs.All(input => input.FindEncoder() is null))
             return plan;
 
         ArgumentNullException.ThrowIfNull(engine);
@@ -45,15 +45,16 @@ internal sealed class FrozenEmbeddings(
         List<string> notes = [.. plan.Notes];
         foreach (var input in plan.Model.Inputs)
         {
-            if (input.FindFrozenEncoder() is not { } encoder)
+            if (input.FindEncoder() is not { } encoder)
                 continue;
 
             using var embedder = new Embedder(plan.FileOf(encoder), engine, cache, job, observer);
             if (Embed(input, plan.Model, embedder) is not { } rows)
                 return null;
-            notes.Add(
-                $"Embeddings of '{input.Name}': {embedder.Computed:N0} computed, {rows - embedder.Computed:N0} reused."
-            );
+            if (input.Tuning is null)
+                notes.Add(
+                    $"Embeddings of '{input.Name}': {embedder.Computed:N0} computed, {rows - embedder.Computed:N0} reused."
+                );
         }
 
         cache?.Trim();
@@ -80,6 +81,7 @@ internal sealed class FrozenEmbeddings(
                     .. batch.Columns.Select(
                         (column, i) =>
                             i < plan.Inputs.Count
+                            && plan.Inputs[i].Tuning is null
                             && _columns.TryGetValue(plan.Inputs[i].Name, out var embedded)
                                 ? column with
                                 {
@@ -96,13 +98,25 @@ internal sealed class FrozenEmbeddings(
             column.Dispose();
     }
 
+    /// <summary>Returns evenly spaced training rows. An encoder that runs in every step needs embeddings only to fit their scaling.</summary>
+    private IEnumerable<(string? Cell, bool IsTrain)> SampleCells(InputPlan input, ModelPlan model)
+    {
+        const int SampleRows = 128;
+        var stride = Math.Max(1, TrainingCells().Count() / SampleRows);
+        return TrainingCells().Where((_, row) => row % stride == 0);
+
+        IEnumerable<(string?, bool)> TrainingCells() =>
+            ReadCells(input, model).Where(row => row is (not null, true));
+    }
+
     /// <summary>Returns the number of labelled rows, or null after a request for a handover.</summary>
     private long? Embed(InputPlan input, ModelPlan model, Embedder embedder)
     {
         var path = Path.Combine(job.ScratchDirectory, $"embeddings-{_columns.Count}");
         var column = _columns[input.Name] = new EmbeddedColumn(path, embedder.Width);
         var (done, labelled) = (0L, 0L);
-        foreach (var rows in ReadCells(input, model).Chunk(embedder.ChunkSize))
+        var cells = input.Tuning is null ? ReadCells(input, model) : SampleCells(input, model);
+        foreach (var rows in cells.Chunk(embedder.ChunkSize))
         {
             _pulse.Beat();
             if (observer.HandOverRequested)

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Core.Training.Configuration.Features;
 
-/// <summary>How pixels are scaled.</summary>
+/// <summary>How images are resized and their pixels scaled.</summary>
 public sealed record ImagePreprocessing : PreprocessingConfig
 {
     /// <inheritdoc/>
@@ -11,4 +11,18 @@ public sealed record ImagePreprocessing : PreprocessingConfig
     )]
     [Words("unit", "standardize")]
     public override ScalingKind Scaling { get; init; } = ScalingKind.Unit;
+
+    /// <summary>The height to which image files are resized.</summary>
+    [Key("The height in pixels to which image files are resized.", Unset = "the width, or 64")]
+    [Range(4, 1_024)]
+    public int? Height { get; init; }
+
+    /// <summary>The width to which image files are resized.</summary>
+    [Key("The width in pixels to which image files are resized.", Unset = "the height, or 64")]
+    [Range(4, 1_024)]
+    public int? Width { get; init; }
+
+    /// <summary>Whether image files are converted to one channel.</summary>
+    [Key("Whether image files are converted to grayscale.", Unset = "false")]
+    public bool? Grayscale { get; init; }
 }

@@ -40,7 +40,11 @@ public sealed record InputFeatureConfig
         As = typeof(CategoryPreprocessing)
     )]
     [Key("How missing values are filled.", For = "binary", As = typeof(BinaryPreprocessing))]
-    [Key("How pixels are scaled.", For = "image", As = typeof(ImagePreprocessing))]
+    [Key(
+        "How images are resized and their pixels scaled.",
+        For = "image",
+        As = typeof(ImagePreprocessing)
+    )]
     [Key("How the vector's elements are scaled.", For = "vector", As = typeof(VectorPreprocessing))]
     [Key("How the vocabulary of tags is built.", For = "tags", As = typeof(TagPreprocessing))]
     [Key("How text is vectorized.", For = "text", As = typeof(TextPreprocessing))]

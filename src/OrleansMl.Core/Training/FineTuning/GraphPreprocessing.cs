@@ -1,0 +1,23 @@
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Training.FineTuning;
+
+/// <summary>The graph inputs that a decoded image or a tokenized text fills.</summary>
+/// <param name="Values">The input for the pixels or token IDs.</param>
+/// <param name="Mask">The input for the attention mask, if there is one.</param>
+/// <param name="TypeIds">The input for the token types, if there is one.</param>
+/// <param name="PadId">The ID of the padding token; null for an image.</param>
+public sealed record GraphPreprocessing(
+    TensorSignature Values,
+    TensorSignature? Mask,
+    TensorSignature? TypeIds,
+    int? PadId
+)
+{
+    /// <summary>Returns the inputs that exist, in this order.</summary>
+    public IReadOnlyList<TensorSignature> Tensors() =>
+        [.. new[] { Values, Mask, TypeIds }.OfType<TensorSignature>()];
+
+    /// <summary>Returns whether the graph takes token sequences of any length.</summary>
+    public bool HasVariableLength() => PadId is not null && Values.Shape[1] < 0;
+}

@@ -1,0 +1,71 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Core.Training.FineTuning;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Models;
+
+/// <summary>Pads token sequences for a graph, and keeps the padding short.</summary>
+internal static class TokenBatches
+{
+    /// <summary>Another pass through a graph costs about as much as this many tokens, mostly for accumulating its gradients.</summary>
+    private const int TokensPerPass = 128;
+
+    /// <summary>Returns the graph's input tensors, padded to the longest text unless the graph fixes their length.</summary>
+    /// <param name="input">The graph's inputs.</param>
+    /// <param name="tokens">Rows in the form of <see cref="TokenTransform"/>.</param>
+    public static IEnumerable<torch.Tensor> Pad(GraphPreprocessing input, torch.Tensor tokens)
+    {
+        var length = input.HasVariableLength() ? LengthsOf(tokens).Max() : input.Values.Shape[1];
+        var ids =
+            length <= tokens.shape[1]
+                ? tokens.narrow(1, 0, length)
+                : torch.nn.functional.pad(
+                    tokens,
+                    [0, length - tokens.shape[1]],
+                    value: TokenTransform.NoToken
+                );
+        yield return ids.masked_fill(ids.lt(0), input.PadId!.Value);
+        if (input.Mask is not null)
+            yield return ids.ge(0);
+        if (input.TypeIds is not null)
+            yield return ids.zeros_like();
+    }
+
+    /// <summary>Divides a batch's rows into groups of similar length, so that one long text does not slow down all others.</summary>
+    /// <param name="texts">Each text input of variable length, with its rows.</param>
+    public static IReadOnlyList<long[]> Group(
+        IReadOnlyList<(GraphPreprocessing Input, torch.Tensor Tokens)> texts
+    )
+    {
+        var lengths = texts.Select(text => LengthsOf(text.Tokens)).ToList();
+        long[] rows =
+        [
+            .. Enumerable
+                .Range(0, lengths[0].Length)
+                .Select(row => (long)row)
+                .OrderBy(row => lengths[0][row]),
+        ];
+
+        // Without a mask, padding would change a text's result.
+        return texts.Any(text => text.Input.Mask is null)
+            ?
+            [
+                .. rows.GroupBy(row => string.Join(' ', lengths.Select(input => input[row])))
+                    .Select(group => group.ToArray()),
+            ]
+            : Split(rows, lengths[0]);
+    }
+
+    private static List<long[]> Split(long[] sorted, long[] lengths)
+    {
+        var cut = Enumerable.Range(1, sorted.Length).MaxBy(SavedTokens);
+        return SavedTokens(cut) <= TokensPerPass
+            ? [sorted]
+            : [.. Split(sorted[..cut], lengths), .. Split(sorted[cut..], lengths)];
+
+        long SavedTokens(int count) => count * (lengths[sorted[^1]] - lengths[sorted[count - 1]]);
+    }
+
+    private static long[] LengthsOf(torch.Tensor tokens) =>
+        MemoryMarshal.Cast<byte, long>(tokens.ge(0).sum(1).clamp_min(1).cpu().bytes).ToArray();
+}
