@@ -120,7 +120,17 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             () => batcher
         );
         Directory.CreateDirectory(job.ScratchDirectory);
-        new RowScreening(_reader, job, trainer, BudgetOf(job), observer).Run(screening);
+        using var embeddings = new FrozenEmbeddings(
+            _reader,
+            job,
+            BudgetOf(job),
+            new QuietObserver(observer, () => NetworkTrainer.Nothing),
+            _time
+        );
+        new RowScreening(_reader, job, trainer, BudgetOf(job), observer, embeddings).Run(
+            screening,
+            _reference
+        );
         return new TrainingOutcome();
     }
 

@@ -27,6 +27,10 @@ internal static class ScreenCommand
             "--except COLUMN",
             "A column to ignore, such as a copy of the label. You can repeat this option."
         );
+        var encoder = command.Option<string?>(
+            "--encoder MODEL",
+            "A registered pretrained encoder for the image files or the free text. Recommended for photos."
+        );
         var minScore = command.Option<double?>(
             "--min-score SCORE",
             "Flag a row as suspect when its score reaches this threshold (above 0, at most 1). With the default threshold, about two in three flagged rows turn out to be mislabeled."
@@ -46,6 +50,7 @@ internal static class ScreenCommand
                 ["dataset"] = session.Get(dataset),
                 ["target"] = session.Get(target),
                 ["except"] = session.Get(except),
+                ["encoder"] = session.Get(encoder),
                 ["min_score"] = session.Get(minScore),
                 ["save_as"] = session.Get(saveAs),
             };

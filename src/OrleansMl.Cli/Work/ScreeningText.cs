@@ -29,7 +29,7 @@ internal static class ScreeningText
 
         session.Table(
             result.Top.Take(ShownRows),
-            ("row", row => $"{row.Row}"),
+            ("row", row => $"{row.Row} {row.Image}".TrimEnd()),
             ("split", row => row.Split),
             ("given", row => row.GivenLabel),
             ("suggested", row => row.SuggestedLabel),

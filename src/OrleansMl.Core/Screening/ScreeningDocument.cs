@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Screening;
@@ -28,6 +29,14 @@ public sealed record ScreeningDocument : IUsesResources
     [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
     public IReadOnlyList<string> Except { get; init; } = [];
 
+    /// <summary>The pretrained encoder.</summary>
+    [Key(
+        "A registered pretrained encoder for the image files or the free text. The labels are judged on its embeddings.",
+        Unset = "none"
+    )]
+    [Text(ConfigTexts.Encoder, ConfigTexts.EncoderLength, ConfigTexts.EncoderPattern)]
+    public string? Encoder { get; init; }
+
     /// <summary>The lowest score that is flagged.</summary>
     [Key(
         "Flag a row as suspect when its score reaches this threshold.",
@@ -48,6 +57,8 @@ public sealed record ScreeningDocument : IUsesResources
     public IEnumerable<ResourceUse> GetUses()
     {
         yield return ResourceUse.Read(ResourceKind.Dataset, Dataset);
+        if (Encoder is { } encoder)
+            yield return ResourceUse.Read(ResourceKind.Model, encoder);
         if (SaveAs is { } name)
             yield return ResourceUse.Store(ResourceKind.Dataset, name);
     }

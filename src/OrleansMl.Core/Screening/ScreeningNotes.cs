@@ -23,7 +23,17 @@ public static class ScreeningNotes
             notes.Add(
                 $"{Plurals.Count(plan.Dataset.Rows - labels.Length, "row has no label and was", "rows have no label and were")} not ranked."
             );
-        if (!model.Inputs.Any(input => input.Transform is ImageTransform))
+        var hasImageFiles = Datasets.DatasetSchemas.HasImageFiles(plan.Dataset.Schema);
+        var hasPixels = model.Inputs.Any(input => input.Transform is ImageTransform);
+        if (hasImageFiles && !hasPixels)
+            notes.Add(
+                "The backdoor check was skipped, because it needs pixels. To run it, omit the encoder."
+            );
+        else if (hasImageFiles && ranking.Accuracy < ReliableAccuracy)
+            notes.Add(
+                "The images were judged by their pixels. A pretrained encoder usually ranks photos better; name one with --encoder."
+            );
+        else if (!hasPixels)
             notes.Add("The backdoor check was skipped, because it works only on images.");
 
         if (!ranking.HasSignal)

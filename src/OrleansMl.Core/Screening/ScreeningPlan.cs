@@ -8,6 +8,7 @@ using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Pretrained;
 
 namespace OrleansMl.Core.Screening;
 
@@ -44,16 +45,34 @@ public sealed record ScreeningPlan(
 
     /// <summary>Chooses the models for a dataset.</summary>
     /// <exception cref="InvalidInputException">The dataset cannot be screened for this target.</exception>
-    public static ScreeningPlan Create(DatasetManifest dataset, ScreeningJob job)
+    public static ScreeningPlan Create(
+        DatasetManifest dataset,
+        ScreeningJob job,
+        IReadOnlyList<EncoderFile> encoders
+    )
     {
         ArgumentNullException.ThrowIfNull(dataset);
         ArgumentNullException.ThrowIfNull(job);
         RequireColumns(dataset, job);
+        if (
+            encoders is [var only]
+            && only.InputType() is FeatureType.Image
+            && !Datasets.DatasetSchemas.HasImageFiles(dataset.Schema)
+        )
+            throw new InvalidInputException(
+                $"encoder: {only.Encoder.Version} encodes image files, but {dataset.Id} has none."
+            );
         var all = Plan(
             dataset,
             job.Target,
-            new { except = job.Except, text = true },
-            new() { ["model_type"] = "network" }
+            new
+            {
+                except = job.Except,
+                text = true,
+                encoders = encoders.Select(file => file.Encoder.Reference),
+            },
+            new() { ["model_type"] = "network" },
+            encoders
         );
         var (inputs, classes) = (all.Model.Inputs, all.Model.Heads[0].Classes.Count);
         RequireSize(dataset, job.Target, classes);
@@ -75,12 +94,12 @@ public sealed record ScreeningPlan(
         List<Dictionary<string, object>> models = [Network(rows, hasImage)];
         if (!hasImage && rows * all.Model.CombinerWidth * classes <= 1e8)
             models.Add(new() { ["trainer"] = new { optimizer = new { type = "newton" } } });
-        if (!hasImage && classes <= MaxTreeClasses)
+        if (!hasImage && encoders.Count == 0 && classes <= MaxTreeClasses)
             models.Add(Trees(rows));
 
         return new ScreeningPlan(
             used,
-            [.. models.Select(model => Plan(used, job.Target, features, model))],
+            [.. models.Select(model => Plan(used, job.Target, features, model, encoders))],
             dataset.Rows > 20_000 ? 3 : 5,
             [.. all.Notes.Where(note => note.StartsWith("Excluded", StringComparison.Ordinal))]
         );
@@ -128,6 +147,11 @@ public sealed record ScreeningPlan(
             ["column"] = input.Column,
             ["type"] = input.Transform.GetType().Name[..^"Transform".Length].ToLowerInvariant(),
         };
+        if (input.FindFrozenEncoder() is { } encoder)
+        {
+            feature["type"] = encoder.Type.ToString().ToLowerInvariant();
+            feature["encoder"] = new { type = "pretrained", model = encoder.Version };
+        }
         if (input.Transform is TextTransform)
             feature["preprocessing"] = new
             {
@@ -198,7 +222,8 @@ public sealed record ScreeningPlan(
         DatasetManifest dataset,
         string target,
         object inputs,
-        Dictionary<string, object> keys
+        Dictionary<string, object> keys,
+        IReadOnlyList<EncoderFile> encoders
     )
     {
         keys["model"] = ScreeningDocument.Kind;
@@ -215,7 +240,10 @@ public sealed record ScreeningPlan(
         };
 
         // The positions of the errors would refer to a document that the user has never seen.
-        var config = TrainingConfigParser.Parse(JsonSerializer.Serialize(keys, Json));
+        var config = TrainingConfigParser.Parse(JsonSerializer.Serialize(keys, Json)) with
+        {
+            Encoders = encoders,
+        };
         return TrainingPlanner.TryPlan(config, dataset, out var plan, out var errors)
             ? plan!
             : throw new InvalidInputException(

@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 
@@ -25,7 +27,15 @@ public sealed record ScreeningJob(
     /// <summary>The file with the numbers of the rows that a cleaned dataset leaves out, as a JSON array.</summary>
     public const string RemovedFile = "removed.json";
 
+    /// <summary>The pretrained encoder of the image files or the free text, if any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PinnedEncoder? Encoder { get; init; }
+
     /// <inheritdoc/>
-    public IEnumerable<ResourceUse> GetUses() =>
-        [ResourceUse.Read(ResourceKind.Dataset, Dataset.Name)];
+    public IEnumerable<ResourceUse> GetUses()
+    {
+        yield return ResourceUse.Read(ResourceKind.Dataset, Dataset.Name);
+        if (Encoder is { } encoder)
+            yield return ResourceUse.Read(ResourceKind.Model, encoder.Reference);
+    }
 }

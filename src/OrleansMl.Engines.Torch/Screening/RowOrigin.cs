@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training;
 using OrleansMl.Engines.Torch.Datasets;
@@ -9,7 +10,14 @@ namespace OrleansMl.Engines.Torch.Screening;
 /// <param name="Split">Its split; 0 is the training split.</param>
 /// <param name="File">The text file that it was read from, if any.</param>
 /// <param name="Line">Its first line in that file, from 1.</param>
-internal readonly record struct RowOrigin(long Row, byte Split, string? File, long? Line)
+/// <param name="Image">The name of its first image file, if any.</param>
+internal readonly record struct RowOrigin(
+    long Row,
+    byte Split,
+    string? File,
+    long? Line,
+    string? Image
+)
 {
     /// <summary>Lists the rows that have a value in the target column, which are the rows that a table holds.</summary>
     public static IReadOnlyList<RowOrigin> ReadAll(
@@ -21,9 +29,18 @@ internal readonly record struct RowOrigin(long Row, byte Split, string? File, lo
     {
         List<RowOrigin> origins = [];
         var first = 0L;
+        var images = job.OpenImages();
+        string[] columns =
+        [
+            target,
+            .. job
+                .Dataset.Schema.Where(column => column.Kind is ColumnKind.ImageFile)
+                .Take(1)
+                .Select(column => column.Name),
+        ];
         foreach (
             var batch in job.ShardPaths.SelectMany(path =>
-                reader.ReadShard(path, job.Dataset.Schema, [target], withLines: true)
+                reader.ReadShard(path, job.Dataset.Schema, columns, withLines: true)
             )
         )
         {
@@ -32,7 +49,15 @@ internal readonly record struct RowOrigin(long Row, byte Split, string? File, lo
             {
                 if (!TableColumnWriter.IsMissing(batch.Columns[0], row))
                     origins.Add(
-                        new RowOrigin(first + row, batch.Splits[row], batch.File, batch.Lines?[row])
+                        new RowOrigin(
+                            first + row,
+                            batch.Splits[row],
+                            batch.File,
+                            batch.Lines?[row],
+                            batch.Columns is [_, var files] && files.Texts![row] is { } hash
+                                ? images.NameOf(hash)
+                                : null
+                        )
                     );
             }
             first += batch.Rows;

@@ -3,9 +3,12 @@ using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Screening;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Datasets.Embeddings;
 using OrleansMl.Engines.Torch.Debugging;
 using OrleansMl.Engines.Torch.Fitting;
 
@@ -17,7 +20,8 @@ internal sealed class RowScreening(
     AttemptInput job,
     NetworkTrainer trainer,
     MemoryBudget budget,
-    ITrainingObserver observer
+    ITrainingObserver observer,
+    FrozenEmbeddings embeddings
 )
 {
     /// <summary>The second pass trains without the rows that the first found to be probably wrong.</summary>
@@ -29,9 +33,9 @@ internal sealed class RowScreening(
     private readonly WorkerPulse _pulse = new(budget, observer);
 
     /// <exception cref="InvalidInputException">The dataset cannot be screened.</exception>
-    public void Run(ScreeningJob request)
+    public void Run(ScreeningJob request, IInferenceEngine? engine)
     {
-        var plan = ScreeningPlan.Create(job.Dataset, request);
+        var plan = Embed(ScreeningPlan.Create(job.Dataset, request, job.Encoders), engine);
         var tables = Load(plan);
         var classes = plan.Models[0].Model.Heads[0].Classes;
         int[] labels =
@@ -69,6 +73,27 @@ internal sealed class RowScreening(
         files.Write(job.ScratchDirectory, result, _pulse.Beat);
     }
 
+    // All models have the same inputs, so they share the embeddings and their scaling.
+    private ScreeningPlan Embed(ScreeningPlan plan, IInferenceEngine? engine)
+    {
+        var scaled = embeddings.Prepare(plan.Models[0], engine)!.Model.Inputs;
+        return plan with
+        {
+            Models =
+            [
+                .. plan.Models.Select(model =>
+                    model with
+                    {
+                        Model = model.Model with { Inputs = [.. model.Model.Inputs.Select(Scale)] },
+                    }
+                ),
+            ],
+        };
+
+        InputPlan Scale(InputPlan input, int index) =>
+            input.FindFrozenEncoder() is null ? input : scaled[index];
+    }
+
     private List<SplitTable> Load(ScreeningPlan plan)
     {
         // Each fold's training rows are copied.
@@ -89,6 +114,7 @@ internal sealed class RowScreening(
 
         var loader = new TableLoader(new AllRowsReader(reader, job.Dataset), pulse: _pulse.Beat)
         {
+            Embeddings = embeddings,
             Images = job.OpenImages(),
         };
         return

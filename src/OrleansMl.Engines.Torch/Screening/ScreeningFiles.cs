@@ -55,7 +55,7 @@ internal sealed class ScreeningFiles(
                 CultureInfo.InvariantCulture,
                 $",{row.Score:G6},{(row.Reason is null ? "false" : "true")},{row.Reason?.ToString().ToLowerInvariant()}"
             );
-            CsvText.Append(line, origin.File ?? "", isFirst: false);
+            CsvText.Append(line, origin.File ?? origin.Image ?? "", isFirst: false);
             csv.Write(line.Append(CultureInfo.InvariantCulture, $",{origin.Line}\n"));
         }
     }
@@ -69,5 +69,6 @@ internal sealed class ScreeningFiles(
             SuggestedLabel = classes[row.Suggested],
             Score = row.Score,
             Reason = row.Reason,
+            Image = origins[row.Index].Image,
         };
 }

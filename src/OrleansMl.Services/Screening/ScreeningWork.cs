@@ -14,6 +14,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
+using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Screening;
@@ -23,6 +24,7 @@ public sealed class ScreeningWork(
     IGrainFactory grains,
     IArtifactStore store,
     CleanedDatasets cleaned,
+    TrainingEncoders encoders,
     IProjects projects,
     IClusterUpgrade upgrade,
     TimeProvider time
@@ -41,7 +43,12 @@ public sealed class ScreeningWork(
             await RequireReplaceableAsync(name, reference.Name, cancellationToken);
 
         var dataset = await GetAsync(reference, cancellationToken);
-        ScreeningPlan.Create(dataset, JobOf(document, dataset.Id));
+        var job = await JobOfAsync(document, dataset.Id, document.Encoder, cancellationToken);
+        await encoders.UseAsync(
+            job.Encoder is null ? [] : [job.Encoder],
+            files => Task.FromResult(ScreeningPlan.Create(dataset, job, files)),
+            cancellationToken
+        );
         var pool = await grains
             .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
             .GetAsync(cancellationToken);
@@ -49,7 +56,7 @@ public sealed class ScreeningWork(
             throw new ConflictException(
                 "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training on at least one silo."
             );
-        return [LineageNodeIds.Of(dataset.Id)];
+        return InputsOf(job);
     }
 
     /// <inheritdoc/>
@@ -75,9 +82,14 @@ public sealed class ScreeningWork(
     {
         ArgumentNullException.ThrowIfNull(work);
         var id = DatasetVersionId.Parse(work.MadeOf[0].Split('/')[1], CultureInfo.InvariantCulture);
+        var encoder = work.MadeOf is [_, var model] ? model.Split('/')[1] : null;
         var done = await RankAsync(
             work.Id,
-            JobOf(work.Document, id),
+            await GrainRetry.CallAsync(
+                () => JobOfAsync(work.Document, id, encoder, stop),
+                time,
+                stop
+            ),
             progress => work.ReportAsync(progress),
             stop
         );
@@ -123,8 +135,24 @@ public sealed class ScreeningWork(
         };
     }
 
-    private static ScreeningJob JobOf(ScreeningDocument document, DatasetVersionId dataset) =>
-        new(dataset, document.Target, document.Except, document.MinScore);
+    /// <summary>Returns the lineage inputs of a job: its dataset version, followed by its encoder if it has one.</summary>
+    public static IReadOnlyList<string> InputsOf(ScreeningJob job) =>
+        job.Encoder is { } encoder
+            ? [LineageNodeIds.Of(job.Dataset), LineageNodeIds.Of(encoder.Version)]
+            : [LineageNodeIds.Of(job.Dataset)];
+
+    private async Task<ScreeningJob> JobOfAsync(
+        ScreeningDocument document,
+        DatasetVersionId dataset,
+        string? encoder,
+        CancellationToken cancellationToken
+    ) =>
+        new(dataset, document.Target, document.Except, document.MinScore)
+        {
+            Encoder = encoder is null
+                ? null
+                : (await encoders.PinAsync([encoder], cancellationToken))[0],
+        };
 
     private async Task RequireReplaceableAsync(
         string name,

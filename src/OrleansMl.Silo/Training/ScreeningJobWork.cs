@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.Screening;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Screening;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Silo.Training;
@@ -18,7 +18,7 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
     public Task<IReadOnlyList<string>> FindInputsAsync(
         ScreeningJob document,
         CancellationToken cancellationToken
-    ) => Task.FromResult<IReadOnlyList<string>>([LineageNodeIds.Of(document.Dataset)]);
+    ) => Task.FromResult(ScreeningWork.InputsOf(document));
 
     /// <inheritdoc/>
     public async Task<ScreeningResult> RunAsync(
@@ -54,6 +54,11 @@ internal sealed class ScreeningJobWork(SupervisorServices services, IGrainFactor
                 Cores = services.Cores,
                 MemoryLimitBytes = services.MemoryLimitBytes,
                 Screening = work.Document,
+                Encoders = work.Document.Encoder is { } encoder
+                    ? [new(encoder, await files.FetchAsync(encoder.Onnx))]
+                    : [],
+                EmbeddingCacheDirectory = services.Directories.Embeddings,
+                EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
             };
             await AnalysisWork.RunWorkerAsync(
                 services,

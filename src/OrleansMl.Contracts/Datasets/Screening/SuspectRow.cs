@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Datasets.Screening;
 
 /// <summary>A row of a dataset, with the evidence that its label may be wrong.</summary>
@@ -20,4 +22,8 @@ public sealed record SuspectRow
 
     /// <summary>The reason why the row was flagged, or null if the row was not flagged.</summary>
     public SuspectReason? Reason { get; init; }
+
+    /// <summary>The name of the row's image file, or null if the row has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Image { get; init; }
 }

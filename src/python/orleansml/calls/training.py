@@ -54,6 +54,7 @@ class TrainingCalls(DatasetCalls):
         target: str,
         *,
         exclude: str | Sequence[str] | None = None,
+        encoder: str | None = None,
         min_score: float | None = None,
         save_as: str | None = None,
         wait: bool = True,
@@ -61,11 +62,13 @@ class TrainingCalls(DatasetCalls):
     ) -> Screening:
         """Ranks a dataset's rows by how likely their class label is wrong or their image has a backdoor trigger.
 
+        `encoder` names a registered pretrained encoder, which is recommended for photos.
         `save_as` names a new dataset without the poisoned rows and without the flagged rows of the training split.
         """
         document = given(
             dataset=dataset_id(dataset),
             target=target,
+            encoder=encoder,
             min_score=min_score,
             save_as=save_as,
             **{"except": listed(exclude) or None},
