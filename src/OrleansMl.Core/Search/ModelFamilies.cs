@@ -96,6 +96,8 @@ internal sealed class ModelFamilies(string head, TableCost cost)
                 // Encoders are pretrained to make classes linearly separable, and trees do poorly on their outputs.
                 .ThenBy(space => cost.HasEmbeddings && space.Family is not Linear)
                 .ThenBy(space => cost.HasEmbeddings && space.Family is Trees or ExtraTrees)
+                // A linear model is also the best first trial on TF-IDF features.
+                .ThenBy(space => cost.HasText && space.Family is not Linear)
                 .Select(space => space with { StartupTrials = 2 }),
         ];
     }

@@ -62,7 +62,11 @@ internal sealed record TableCost(long Rows, int Columns, int Classes)
         )
         {
             Features = inputs.Sum(input => FeaturesOf(dataset, input)),
+            HasText = inputs.Any(input => input.Type is FeatureType.Text),
         };
+
+    /// <summary>Whether an input is text without an encoder.</summary>
+    public bool HasText { get; private init; }
 
     /// <summary>Whether some of the columns are the outputs of frozen encoders.</summary>
     public bool HasEmbeddings { get; private init; }

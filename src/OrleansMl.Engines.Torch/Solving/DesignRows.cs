@@ -45,7 +45,8 @@ internal sealed class DesignRows
         Values = new double[ChunkRows * Numbers];
         Marks = new int[ChunkRows * _marked.Count];
         _pixels = new float[_dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Length) ?? 0];
-        _sparse = new(() => SparseNumbers.TryCreate(this));
+        var hasTfIdf = plan.Inputs.Any(input => input.Transform is TextTransform { IsTfIdf: true });
+        _sparse = new(() => SparseNumbers.TryCreate(this, hasTfIdf));
     }
 
     /// <summary>Rows in all.</summary>

@@ -157,6 +157,7 @@ internal sealed class LinearObjective
         _categories?.End(gradient);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private double[] Squares()
     {
         var squares = new double[Stride];
