@@ -198,7 +198,7 @@ internal sealed class FormPredictions(
                     json.WrittenSpan,
                     ContractsJson.Options
                 )!,
-                parsed.Inputs
+                Base64Images.Decode(version, signature, request).Inputs
             );
         }
         finally
