@@ -157,7 +157,8 @@ def test_a_classifier_with_a_fixed_batch_gets_the_pixels_of_its_processor(silo, 
     if steps is None:
         processor.save_pretrained(tmp_path)
     write(tmp_path, {"config.json": {"id2label": {"1": "dog", "0": "cat"}}, "steps.yaml": steps or {}})
-    image, file = Image.fromarray(np.random.default_rng(0).integers(0, 256, (30, 47, 3), np.uint8)), io.BytesIO()
+    # Pillow clips bicubic overshoot between its two passes, so the values stay away from 0 and 255.
+    image, file = Image.fromarray(np.random.default_rng(0).integers(32, 224, (30, 47, 3), np.uint8)), io.BytesIO()
     image.save(file, "PNG")
 
     name = f"hf-{family.lower()}"
