@@ -87,7 +87,7 @@ internal sealed class GraphHeadPlanner(
             return [];
 
         // An embedding may have as many elements as there are classes.
-        if (tensor == Encoders.Output && Encoders.InputOf(Graph.Signature) is not null)
+        if (IsEmbedding(tensor))
             return [];
 
         var logits =
@@ -249,10 +249,21 @@ internal sealed class GraphHeadPlanner(
         return new PlannedHead(head with { Layers = [layer] }, GraphHead.Of(features), Then: null);
     }
 
+    private bool IsEmbedding(string tensor) =>
+        tensor == Encoders.Output && Encoders.InputOf(Graph.Signature) is not null;
+
     private GraphReadout? FeaturesOf(string output)
     {
         if (From.Cut is { } cut)
             return readouts.Features(cut, From.Pooling);
+
+        // An encoder's last dense layer is a projection to keep, not a classifier to replace.
+        if (IsEmbedding(output))
+            return new GraphReadout(
+                output,
+                GraphPooling.Flatten,
+                Encoders.WidthOf(Graph.Signature)
+            );
 
         var index = Graph.Source.Index;
         if (start.Plan is { Graph: { } earlier, Heads: [var first, ..] })
