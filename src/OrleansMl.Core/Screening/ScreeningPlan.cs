@@ -163,7 +163,9 @@ public sealed record ScreeningPlan(
             };
         if (input.Transform is ImageTransform image)
         {
-            feature["preprocessing"] = new { scaling = "standardize" };
+            // Image files have no pixel statistics.
+            if (image.Resize is null)
+                feature["preprocessing"] = new { scaling = "standardize" };
             feature["encoder"] =
                 image.Height * image.Width * image.Channels <= MaxFlatPixels
                 || Math.Min(image.Height, image.Width) < 16
