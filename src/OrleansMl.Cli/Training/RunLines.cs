@@ -56,7 +56,11 @@ internal sealed class RunLines(TimeProvider timeProvider)
         )
             lines.Add(
                 e.Run.Progress?.Preparation
-                    ?? $"step {e.Run.Progress?.Step}/{e.Run.Progress?.TotalSteps}: {_figures}"
+                    ?? (
+                        e.Run.Progress is { Step: 0, TotalSteps: 0 }
+                            ? "preparing"
+                            : $"step {e.Run.Progress?.Step}/{e.Run.Progress?.TotalSteps}: {_figures}"
+                    )
             );
         if (lines.Count > 0)
             _written = timeProvider.GetTimestamp();

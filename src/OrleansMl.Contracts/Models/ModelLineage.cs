@@ -43,9 +43,12 @@ public sealed record ModelLineage
     [Id(6)]
     public bool DataDecides { get; init; }
 
-    /// <summary>Whether the optimizer defaults for small tables applied to the run. False for runs of release 0.3.0 or earlier.</summary>
+    /// <summary>
+    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
+    /// False for a run that an earlier release submitted.
+    /// </summary>
     [Id(95)]
-    public bool UsesSmallTableDefaults { get; init; }
+    public bool UsesRevisedDefaults { get; init; }
 
     /// <summary>
     /// The dataset columns and features that the model needs as inputs. Null if the model was imported, or was trained by release 0.2.0 or

@@ -69,11 +69,11 @@ public sealed record TrainingRunSpec
     public bool DataDecides { get; init; }
 
     /// <summary>
-    /// Whether a network on a table of fewer than 1,000 training rows gets the optimizer defaults for small tables. False if release 0.3.0 or
-    /// earlier submitted the run or might resume it.
+    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
+    /// False for a run that an earlier release submitted.
     /// </summary>
     [Id(95)]
-    public bool UsesSmallTableDefaults { get; init; }
+    public bool UsesRevisedDefaults { get; init; }
 
     /// <summary>
     /// The caller who submitted the run. Among runs of equal priority, the scheduler favors the submitter who is using the fewest compute slots.

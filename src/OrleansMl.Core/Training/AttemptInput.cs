@@ -78,15 +78,18 @@ public sealed record AttemptInput
     /// <summary>Whether the dataset decides what the configuration leaves open; else it is as release 0.1.0 has it.</summary>
     public bool DataDecides { get; init; } = true;
 
-    /// <summary>Whether a small table gets its own optimizer defaults; false for a run of release 0.3.0 or earlier.</summary>
-    public bool UsesSmallTableDefaults { get; init; } = true;
+    /// <summary>
+    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
+    /// False for a run that an earlier release submitted.
+    /// </summary>
+    public bool UsesRevisedDefaults { get; init; } = true;
 
     /// <summary>Parses <see cref="Config"/>, with the defaults that the run was submitted with.</summary>
     /// <param name="open">Opens the files of <see cref="Encoders"/>.</param>
     public TrainingConfig ParseConfig(Func<string, Stream>? open = null) =>
         TrainingConfigParser.Parse(Config) with
         {
-            UsesSmallTableDefaults = UsesSmallTableDefaults,
+            UsesRevisedDefaults = UsesRevisedDefaults,
             Encoders = [.. Encoders.Select(file => file with { Open = open })],
         };
 

@@ -193,7 +193,7 @@ internal sealed partial class TrainingRunGrain
                 Attempt = result.Attempt,
                 Config = spec.Config,
                 DataDecides = spec.DataDecides,
-                UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
+                UsesRevisedDefaults = spec.UsesRevisedDefaults,
                 Parent = spec.Start?.Version,
                 Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
                 Privacy = spec.Privacy,

@@ -154,7 +154,10 @@ public sealed class QuantizeWork(
         }
         catch (InvalidDataException error)
         {
-            throw new InvalidInputException($"{original.Id} cannot be quantized: {error.Message}");
+            throw new InvalidInputException(
+                $"{original.Id} cannot be quantized: {error.Message}",
+                error
+            );
         }
     }
 

@@ -327,7 +327,7 @@ public sealed class RunSubmission(
         );
         config = config with
         {
-            UsesSmallTableDefaults = await upgrade.KnowsAsync(
+            UsesRevisedDefaults = await upgrade.KnowsAsync(
                 IClusterUpgrade.Since030,
                 cancellationToken
             ),

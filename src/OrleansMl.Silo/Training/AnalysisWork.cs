@@ -92,7 +92,7 @@ internal sealed class AnalysisWork(
         {
             Config = version.Lineage.Config ?? "",
             DataDecides = version.Lineage.DataDecides,
-            UsesSmallTableDefaults = version.Lineage.UsesSmallTableDefaults,
+            UsesRevisedDefaults = version.Lineage.UsesRevisedDefaults,
             Dataset = JoinedRows.AsSource(dataset, version.Lineage.Data?.Source),
             ShardPaths = [],
             ScratchDirectory = scratch,

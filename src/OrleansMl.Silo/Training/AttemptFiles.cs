@@ -50,7 +50,7 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         {
             Config = spec.Config,
             DataDecides = spec.DataDecides,
-            UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
+            UsesRevisedDefaults = spec.UsesRevisedDefaults,
             ChecksSanity = spec.ChecksSanity,
             Dataset = spec.DatasetPolicy is { } policy
                 ? PrivacyPolicies.ToPublicView(dataset, policy)

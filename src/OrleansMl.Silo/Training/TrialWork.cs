@@ -90,7 +90,7 @@ internal sealed class TrialWork(
                     Dataset = document.Dataset,
                     Accelerator = Accelerators.OfSlot(device),
                     DataDecides = true,
-                    UsesSmallTableDefaults = true,
+                    UsesRevisedDefaults = true,
                     Encoders = await encoders.PinAsync(document.ListEncoders(), stop),
                     Start = document.Start is { } start
                         ? await starts.FindAsync($"{start}", stop)

@@ -122,7 +122,7 @@ public sealed class TfIdfTests : IDisposable
             .Train(
                 _bench.Job(data, Config()) with
                 {
-                    UsesSmallTableDefaults = isCurrentRelease,
+                    UsesRevisedDefaults = isCurrentRelease,
                 },
                 _observer
             );

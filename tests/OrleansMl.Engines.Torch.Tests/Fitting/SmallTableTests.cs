@@ -30,14 +30,10 @@ public sealed class SmallTableTests : IDisposable
     )
     {
         var dataset = Create(shape, rows);
-        var limit = 1.4 * TestError(dataset, shape, "", usesSmallTableDefaults: true);
+        var limit = 1.4 * TestError(dataset, shape, "", usesRevisedDefaults: true);
 
-        Assert.InRange(TestError(dataset, shape, network, usesSmallTableDefaults: true), 0, limit);
-        Assert.InRange(
-            TestError(dataset, shape, network, usesSmallTableDefaults: false),
-            limit,
-            1e9
-        );
+        Assert.InRange(TestError(dataset, shape, network, usesRevisedDefaults: true), 0, limit);
+        Assert.InRange(TestError(dataset, shape, network, usesRevisedDefaults: false), limit, 1e9);
     }
 
     private static MemoryDataset Create(string shape, int rows)
@@ -66,7 +62,7 @@ public sealed class SmallTableTests : IDisposable
         MemoryDataset dataset,
         string shape,
         string model,
-        bool usesSmallTableDefaults
+        bool usesRevisedDefaults
     )
     {
         var (type, metric) = shape == "classes" ? ("category", "loss") : ("number", "rmse");
@@ -77,10 +73,7 @@ public sealed class SmallTableTests : IDisposable
             output_features: [{ name: y, type: {{type}} }]
             {{model}}
             """;
-        var job = _bench.Job(dataset, config) with
-        {
-            UsesSmallTableDefaults = usesSmallTableDefaults,
-        };
+        var job = _bench.Job(dataset, config) with { UsesRevisedDefaults = usesRevisedDefaults };
         var outcome = new TorchTrainingEngine(dataset, TimeProvider.System).Train(job, _observer);
         return outcome.Evaluations[^1].Metrics[metric];
     }

@@ -147,8 +147,8 @@ public sealed class RunTests(GatewayCluster cluster)
 
         Assert.False(open.Spec.DataDecides);
         Assert.True(finished.Spec.DataDecides);
-        Assert.False(open.Spec.UsesSmallTableDefaults);
-        Assert.True(finished.Spec.UsesSmallTableDefaults);
+        Assert.False(open.Spec.UsesRevisedDefaults);
+        Assert.True(finished.Spec.UsesRevisedDefaults);
     }
 
     [Fact]

@@ -38,7 +38,7 @@ public sealed class InputBatch
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             )
-            : Task.FromResult(Read(rows));
+            : Task.FromResult(_mapping.Read(_columns, rows, Images));
 
     /// <summary>Converts some rows, given by their positions in the batch, to tensors.</summary>
     public InputRows Read(int[] rows) => _mapping.Read(_columns, rows, Images);

@@ -206,8 +206,11 @@ public sealed record TrainingConfig : IUsesResources
     /// <summary>Whether it spells a key in a way that release 0.2.0 would reject.</summary>
     public bool HasNewSpellings { get; init; }
 
-    /// <summary>Whether a small table gets its own optimizer defaults. False for a run that release 0.3.0 or earlier submitted or might resume.</summary>
-    public bool UsesSmallTableDefaults { get; init; } = true;
+    /// <summary>
+    /// Whether the run uses the defaults of release 0.4.0: optimizer settings for small tables, the detection of free text, and TF-IDF.
+    /// False for a run that an earlier release submitted.
+    /// </summary>
+    public bool UsesRevisedDefaults { get; init; } = true;
 
     /// <summary>Whether it spells out <c>accelerator: auto</c>, which release 0.2.0 would reject.</summary>
     public bool HasExplicitAuto =>
@@ -304,7 +307,7 @@ public sealed record TrainingConfig : IUsesResources
             KeepCheckpoints = Checkpoints.Keep,
             RequiredLabels = Compute.Labels,
             DataDecides = true,
-            UsesSmallTableDefaults = UsesSmallTableDefaults,
+            UsesRevisedDefaults = UsesRevisedDefaults,
             Workers = Workers?.Count ?? 1,
             Topic = Online?.Topic,
         };

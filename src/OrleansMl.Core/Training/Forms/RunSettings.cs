@@ -48,7 +48,7 @@ public sealed record RunSettings(
 
         written = written with
         {
-            UsesSmallTableDefaults = spec.UsesSmallTableDefaults,
+            UsesRevisedDefaults = spec.UsesRevisedDefaults,
             Encoders = [.. (spec.Encoders ?? []).Select(encoder => new EncoderFile(encoder, ""))],
         };
         var completed = dataset is null ? null : Complete(written, dataset, spec.DataDecides);

@@ -5,6 +5,7 @@ using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
@@ -27,7 +28,7 @@ internal sealed class Embedder(
     private readonly Lazy<IInferenceSession> _session = new(() =>
         engine.Load(file.Path, file.Encoder.Signature)
     );
-    private readonly IImageFiles? _images =
+    private readonly PackedImages? _images =
         file.InputType() is FeatureType.Image ? job.OpenImages() : null;
 
     /// <summary>The length of an embedding.</summary>

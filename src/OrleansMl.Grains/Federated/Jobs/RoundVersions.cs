@@ -67,7 +67,7 @@ internal static class RoundVersions
                             Parent = start,
                             Config = parent.Lineage.Config,
                             DataDecides = parent.Lineage.DataDecides,
-                            UsesSmallTableDefaults = parent.Lineage.UsesSmallTableDefaults,
+                            UsesRevisedDefaults = parent.Lineage.UsesRevisedDefaults,
                             Dataset = parent.Lineage.Dataset,
                             Data = parent.Lineage.Data,
                             Source = command,

@@ -85,7 +85,7 @@ public sealed class AutomaticSettingsTests
             Data(300)
         );
         var earlier = TrainingPlanner
-            .Plan(config with { UsesSmallTableDefaults = false }, Data(300))
+            .Plan(config with { UsesRevisedDefaults = false }, Data(300))
             .Trainer;
 
         Assert.Equal(ScheduleKind.Cosine, current.Schedule.Kind);
@@ -103,9 +103,7 @@ public sealed class AutomaticSettingsTests
         var config = TrainingConfigParser.Parse($"{Smallest}\n{more}");
 
         Assert.Equal(
-            TrainingPlanner
-                .Plan(config with { UsesSmallTableDefaults = false }, Data(rows))
-                .Trainer,
+            TrainingPlanner.Plan(config with { UsesRevisedDefaults = false }, Data(rows)).Trainer,
             TrainingPlanner.Plan(config, Data(rows)).Trainer
         );
     }

@@ -29,7 +29,7 @@ internal static class TextDefaults
     )
     {
         // Runs of release 0.3.0 or earlier keep their bag of words. The members of an ensemble are planned separately.
-        if (!config.UsesSmallTableDefaults || config.Members.Count > 0 || start?.Graph is not null)
+        if (!config.UsesRevisedDefaults || config.Members.Count > 0 || start?.Graph is not null)
             return (config, []);
 
         var inputs = config.Inputs.ToList();

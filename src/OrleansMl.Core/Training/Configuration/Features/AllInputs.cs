@@ -42,7 +42,7 @@ internal static class AllInputs
             config.InputFeatures.Text
                 || config.Encoders.Any(encoder => encoder.InputType() is FeatureType.Text),
             inherited,
-            config.UsesSmallTableDefaults
+            config.UsesRevisedDefaults
         );
         if (inheritedTypes is not null)
             choices = [.. choices.Select(choice => Inherit(choice, dataset, inheritedTypes))];
