@@ -93,16 +93,15 @@ public sealed class OnnxOwnModelsTests
             [.. signature.Inputs.Where(input => !input.Optional)]
         );
         IReadOnlyList<InferenceTensor> outputs;
-        IReadOnlyList<InferenceTensor> again;
+        IReadOnlyList<InferenceTensor> checkedInputs;
         try
         {
-            var checkedInputs = TensorValidation.Check(
+            checkedInputs = TensorValidation.Check(
                 new ModelVersionId("model", 1),
                 signature,
                 new InferenceRequest { Inputs = inputs }
             );
             outputs = session.Run(checkedInputs, []);
-            again = session.Run(checkedInputs, []);
         }
         catch (InvalidInputException error)
         {
@@ -113,9 +112,9 @@ public sealed class OnnxOwnModelsTests
         var expected = TensorFiles.Read(data, "output", signature.Outputs);
         if (AreClose(expected, outputs))
             return null;
-        // The runtime may differ from ONNX's word, and models of chance from themselves.
+        // The runtime may differ from ONNX's reference. A random model differs from itself, though two draws can coincide.
         return
-            !AreClose(outputs, again)
+            Enumerable.Range(0, 20).Any(_ => !AreClose(outputs, session.Run(checkedInputs, [])))
             || (Run(path, inputs) is { } plain && AreClose(plain, outputs))
             ? null
             : new(ModelVerdictKind.Wrong, "another answer than the runtime's");
