@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Writes the Unicode tables that the tokenizers use. Needs the `tokenizers` package.
 
 Hugging Face's library is built on older Unicode versions than .NET and Python. Models are trained on

@@ -3,7 +3,7 @@ using System.Text;
 namespace OrleansMl.Core.Models;
 
 /// <summary>The texts by key that an ONNX file may hold beside its graph.</summary>
-internal static class OnnxMetadata
+public static class OnnxMetadata
 {
     private const int ModelMetadata = 14;
     private const int EntryKey = 1;

@@ -95,6 +95,30 @@ public sealed class FrozenEncoderTests : IDisposable
     }
 
     [Fact]
+    public void A_run_counts_the_texts_that_its_encoder_truncates()
+    {
+        var data = Data(80)
+            .Text(
+                "essay",
+                row =>
+                    string.Join(
+                        ' ',
+                        Enumerable.Repeat(RandomEncoders.Colors[ColorOf(row)], row < 5 ? 17 : 3)
+                    )
+            );
+
+        var outcome = Train(
+            data,
+            "{ name: essay, type: text, encoder: { type: pretrained, model: language } }"
+        );
+
+        Assert.Contains(
+            "The encoder language@1 reads at most 16 tokens, so it truncates 5 of the 80 texts of 'essay'.",
+            outcome.Notes
+        );
+    }
+
+    [Fact]
     public void Damaged_cache_entries_are_computed_again_and_give_the_same_model()
     {
         var first = Train(Data(80), Photo);

@@ -55,6 +55,14 @@ internal sealed class FrozenEmbeddings(
                 notes.Add(
                     $"Embeddings of '{input.Name}': {embedder.Computed:N0} computed, {rows - embedder.Computed:N0} reused."
                 );
+
+            var cells = ReadCells(input, plan.Model).Select(row => row.Cell);
+            if (
+                !job.IsTrial
+                && TruncatedTexts.Describe(input.Name, plan.FileOf(encoder), cells, _pulse)
+                    is { } note
+            )
+                notes.Add(note);
         }
 
         cache?.Trim();
