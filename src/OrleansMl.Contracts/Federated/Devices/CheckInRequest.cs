@@ -17,4 +17,10 @@ public sealed record CheckInRequest
 
     /// <summary>How long the request waits for a task, 0 to 60 seconds.</summary>
     public int WaitSeconds { get; init; }
+
+    /// <summary>The memory that the device can spend on a training graph, or null for no limit.</summary>
+    public long? MemoryBytes { get; init; }
+
+    /// <summary>The ONNX operators that the device's runtime has, or null if it has all of them.</summary>
+    public IReadOnlyList<string>? Operators { get; init; }
 }

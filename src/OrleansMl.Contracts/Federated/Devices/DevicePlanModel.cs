@@ -14,4 +14,8 @@ public sealed record DevicePlanModel
     /// </summary>
     [Id(1)]
     public DenseNetwork? Network { get; init; }
+
+    /// <summary>The training graph, which lets a device train the model with ONNX Runtime, or null if the job has none.</summary>
+    [Id(2)]
+    public DeviceGraph? Graph { get; init; }
 }

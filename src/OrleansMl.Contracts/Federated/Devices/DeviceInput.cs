@@ -1,0 +1,53 @@
+namespace OrleansMl.Contracts.Federated;
+
+/// <summary>How one column of a device's examples becomes graph inputs.</summary>
+public sealed record DeviceInput
+{
+    /// <summary>The <see cref="Type"/> of a column whose values are passed to the graph as they are.</summary>
+    public const string TensorType = "tensor";
+
+    /// <summary>The <see cref="Type"/> of a column that the device tokenizes.</summary>
+    public const string TextType = "text";
+
+    /// <summary>The <see cref="Type"/> of a column of decoded images, which the device resizes.</summary>
+    public const string ImageType = "image";
+
+    /// <summary>The column's name.</summary>
+    public required string Name { get; init; }
+
+    /// <summary><c>tensor</c>, <c>text</c> or <c>image</c>.</summary>
+    public required string Type { get; init; }
+
+    /// <summary>The element type of the graph's inputs, such as <c>FP32</c>, <c>INT64</c>, <c>UINT8</c> or <c>BYTES</c> (strings).</summary>
+    public required string Datatype { get; init; }
+
+    /// <summary>For tensors and images: the graph's input. Images are [N, height, width, channels], with values from 0 to 255.</summary>
+    public string? Tensor { get; init; }
+
+    /// <summary>For tensors: one example's shape, where -1 is a variable length.</summary>
+    public IReadOnlyList<long>? Shape { get; init; }
+
+    /// <summary>For tensors: whether the value may be missing. The graph then gets NaN or an empty string.</summary>
+    public bool Optional { get; init; }
+
+    /// <summary>For text: a Hugging Face <c>tokenizer.json</c>.</summary>
+    public DeviceFile? Tokenizer { get; init; }
+
+    /// <summary>For text: the length at which it is truncated, including special tokens.</summary>
+    public int? MaxTokens { get; init; }
+
+    /// <summary>For text: the token that pads it on the right to the batch's longest text.</summary>
+    public int? PadId { get; init; }
+
+    /// <summary>For text: the graph's input for the token IDs.</summary>
+    public string? Ids { get; init; }
+
+    /// <summary>For text: the graph's input for the attention mask, if it has one.</summary>
+    public string? Mask { get; init; }
+
+    /// <summary>For text: the graph's input for the token types, if it has one. It is filled with zeros.</summary>
+    public string? TypeIds { get; init; }
+
+    /// <summary>For images: the conversion to the graph's image size.</summary>
+    public DeviceImageResize? Resize { get; init; }
+}

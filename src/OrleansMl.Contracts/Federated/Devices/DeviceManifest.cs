@@ -1,0 +1,60 @@
+namespace OrleansMl.Contracts.Federated;
+
+/// <summary>The ONNX graphs that a device runs, and how its examples become their inputs. Each graph takes exactly the tensors that it declares.</summary>
+public sealed record DeviceManifest
+{
+    /// <summary>The newest <see cref="Format"/> that this release reads.</summary>
+    public const int CurrentFormat = 1;
+
+    /// <summary>The name of the output that holds the batch's mean loss.</summary>
+    public const string Loss = "loss";
+
+    /// <summary>The name of the output that holds a classifier's accuracy on the batch.</summary>
+    public const string Accuracy = "accuracy";
+
+    /// <summary>The prefix of the output that holds a parameter's gradient.</summary>
+    public const string GradientPrefix = "gradient/";
+
+    /// <summary>The prefix of the output that holds a statistic's new value.</summary>
+    public const string StatisticPrefix = "statistic/";
+
+    /// <summary>The version of the manifest's format.</summary>
+    public int Format { get; init; } = CurrentFormat;
+
+    /// <summary>The graph that computes the loss, the gradients and the new statistics.</summary>
+    public required DeviceFile Training { get; init; }
+
+    /// <summary>The graph that computes the loss and a classifier's accuracy in inference mode.</summary>
+    public required DeviceFile Evaluation { get; init; }
+
+    /// <summary>The graph that computes the served model's outputs, each of shape [N, ...].</summary>
+    public required DeviceFile Inference { get; init; }
+
+    /// <summary>A frozen encoder that runs once per example, or null. Its FP32 outputs are the other graphs' inputs of the same names.</summary>
+    public DeviceFile? Features { get; init; }
+
+    /// <summary>The graphs' ONNX external data. The location of each file is its hash.</summary>
+    public IReadOnlyList<DeviceFile> Frozen { get; init; } = [];
+
+    /// <summary>The trained tensors, including personal ones. They are graph inputs, named and shaped as in the weights file.</summary>
+    public required IReadOnlyList<string> Parameters { get; init; }
+
+    /// <summary>The running statistics of batch normalization. They are graph inputs, named and shaped as in the weights file.</summary>
+    public IReadOnlyList<string> Statistics { get; init; } = [];
+
+    /// <summary>The columns of an example that the model reads.</summary>
+    public required IReadOnlyList<DeviceInput> Inputs { get; init; }
+
+    /// <summary>The columns of an example that the model predicts.</summary>
+    public required IReadOnlyList<DeviceTarget> Targets { get; init; }
+
+    /// <summary>Returns each file that the manifest names, once.</summary>
+    public IReadOnlyList<DeviceFile> Files() =>
+        [
+            .. new[] { Training, Evaluation, Inference, Features }
+                .Concat(Frozen)
+                .Concat(Inputs.Select(static input => input.Tokenizer))
+                .OfType<DeviceFile>()
+                .Distinct(),
+        ];
+}

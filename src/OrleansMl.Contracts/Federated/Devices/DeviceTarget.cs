@@ -1,0 +1,14 @@
+namespace OrleansMl.Contracts.Federated;
+
+/// <summary>How the label column of a device's examples becomes a graph input.</summary>
+public sealed record DeviceTarget
+{
+    /// <summary>The column's name.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The graph's input, of shape [N]: INT64 indices into <see cref="Classes"/>, or FP32 values in the column's own units.</summary>
+    public required string Tensor { get; init; }
+
+    /// <summary>The labels as text (<c>true</c> and <c>false</c> for booleans), or null for a numeric target.</summary>
+    public IReadOnlyList<string>? Classes { get; init; }
+}
