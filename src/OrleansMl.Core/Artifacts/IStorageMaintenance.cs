@@ -1,0 +1,30 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+
+namespace OrleansMl.Core.Artifacts;
+
+/// <summary>Frees storage on demand in the whole cluster. Every call is idempotent, and safe while other work runs.</summary>
+public interface IStorageMaintenance
+{
+    /// <summary>Lists the files that would become garbage if some owners released their references, with their sizes in bytes.</summary>
+    /// <param name="owners">Owners as in <see cref="IArtifactReferences"/>. One that ends in <c>/</c> or <c>@</c> is a prefix.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    Task<IReadOnlyDictionary<ArtifactId, long>> FindExclusiveAsync(
+        IReadOnlyCollection<string> owners,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Deletes unreferenced files from the store and from every silo's cache, without waiting for the grace period.</summary>
+    /// <param name="only">The files to consider, or null to scan the whole store.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="UnavailableException">A silo did not respond.</exception>
+    /// <exception cref="ConflictException">Silos of the previous release may still be running.</exception>
+    Task<GarbageCollectionResult> CollectAsync(
+        IReadOnlyCollection<ArtifactId>? only,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Compacts the database. Afterwards, deleted rows are in neither SQLite's file nor its write-ahead log.</summary>
+    /// <exception cref="UnavailableException">The database is busy, or the disk is too full.</exception>
+    Task<CompactionResult> CompactAsync(CancellationToken cancellationToken);
+}
