@@ -12,7 +12,7 @@ from pathlib import Path
 
 from tokenizers import normalizers, pre_tokenizers
 
-TARGET = Path(__file__).parent.parent / "src/OrleansMl.Core/Preprocessing/Tokenizers/unicode.txt"
+TARGET = Path(__file__).parent.parent / "src/OrleansMl.Updates/Tokenizers/unicode.txt"
 CHARACTERS = [chr(c) for c in range(0x110000) if unicodedata.category(chr(c)) not in ("Cn", "Cs")]
 
 

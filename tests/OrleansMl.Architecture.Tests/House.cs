@@ -27,7 +27,12 @@ internal static class House
                 "OrleansMl.Updates",
                 "OrleansMl.Core",
             ],
-            ["OrleansMl.Engines.Onnx"] = ["OrleansMl.Contracts", "OrleansMl.Core"],
+            ["OrleansMl.Engines.Onnx"] =
+            [
+                "OrleansMl.Contracts",
+                "OrleansMl.Updates",
+                "OrleansMl.Core",
+            ],
             ["OrleansMl.Storage"] = ["OrleansMl.Contracts", "OrleansMl.Updates", "OrleansMl.Core"],
             ["OrleansMl.Bridges"] = ["OrleansMl.Contracts", "OrleansMl.Core"],
             ["OrleansMl.Sockets"] = ["OrleansMl.Core"],
@@ -68,12 +73,19 @@ internal static class House
                 "OrleansMl.Engines.Torch",
             ],
             ["OrleansMl.Client"] = ["OrleansMl.Contracts", "OrleansMl.Updates"],
+            ["OrleansMl.Devices"] =
+            [
+                "OrleansMl.Contracts",
+                "OrleansMl.Updates",
+                "OrleansMl.Client",
+            ],
             ["oml"] =
             [
                 "OrleansMl.Contracts",
                 "OrleansMl.Updates",
                 "OrleansMl.Core",
                 "OrleansMl.Client",
+                "OrleansMl.Devices",
             ],
         };
 
@@ -91,7 +103,7 @@ internal static class House
                 "OrleansMl.Client",
             ],
             ["Grpc"] = ["OrleansMl.Gateway", "OrleansMl.Client"],
-            ["Microsoft.ML.OnnxRuntime"] = ["OrleansMl.Engines.Onnx"],
+            ["Microsoft.ML.OnnxRuntime"] = ["OrleansMl.Engines.Onnx", "OrleansMl.Devices"],
             ["ParquetSharp"] = ["OrleansMl.Data"],
             ["Npgsql"] = ["OrleansMl.Storage"],
             ["Microsoft.Data.Sqlite"] = ["OrleansMl.Storage"],
@@ -99,7 +111,7 @@ internal static class House
             ["Microsoft.AspNetCore.Components"] = ["OrleansMl.Console"],
             ["AWSSDK"] = ["OrleansMl.Storage"],
             ["SkiaSharp"] = ["OrleansMl.Core"],
-            ["Microsoft.ML.Tokenizers"] = ["OrleansMl.Core"],
+            ["Microsoft.ML.Tokenizers"] = ["OrleansMl.Updates"],
             ["YamlDotNet"] = ["OrleansMl.Core"],
             ["Orleans.Runtime"] =
             [

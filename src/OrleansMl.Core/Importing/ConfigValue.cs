@@ -1,6 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Preprocessing.Tokenizers;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Importing;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Importing;
 

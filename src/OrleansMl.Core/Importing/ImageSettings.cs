@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Importing;
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Core.Importing;

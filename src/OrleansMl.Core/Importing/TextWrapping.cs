@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Preprocessing.Tokenizers;
+using OrleansMl.Updates.Tokenizers;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Core.Importing;

@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Preprocessing.Tokenizers;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Importing;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Updates.Images;
 using SkiaSharp;
 
 namespace OrleansMl.Core.Preprocessing;

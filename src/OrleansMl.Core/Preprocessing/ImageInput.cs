@@ -1,3 +1,5 @@
+using OrleansMl.Updates.Images;
+
 namespace OrleansMl.Core.Preprocessing;
 
 /// <summary>An input that takes image files.</summary>

@@ -1,3 +1,5 @@
+using OrleansMl.Updates.Images;
+
 namespace OrleansMl.Core.Preprocessing;
 
 /// <summary>Converts between image files and the pixels that a model sees, for analyses that change those pixels.</summary>

@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 

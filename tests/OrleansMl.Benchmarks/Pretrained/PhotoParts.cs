@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Benchmarks.Pretrained;
 

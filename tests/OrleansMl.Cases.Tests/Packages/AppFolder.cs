@@ -12,7 +12,7 @@ internal sealed partial class AppFolder : IDisposable
         "src/OrleansMl.Contracts",
         "src/OrleansMl.Updates",
         "src/OrleansMl.Client",
-        "build/packaging/OrleansMl.Devices",
+        "src/OrleansMl.Devices",
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-packages-").FullName;

@@ -19,7 +19,7 @@ public sealed class PackagedAppsTests(CasesSilo silo)
         );
         Assert.Equal(
             AppFolder.ProgramOf("docs/guides/federated/dotnet-device.md"),
-            AppFolder.ProgramOf("build/packaging/OrleansMl.Devices/README.md")
+            AppFolder.ProgramOf("src/OrleansMl.Devices/README.md")
         );
         await Task.WhenAll(apps.BuildAsync(), TrainAsync());
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Cases.Tests.Preprocessed;
 

@@ -15,6 +15,7 @@ using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Engines.Torch.Tests.Datasets;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Testing.Training;
+using OrleansMl.Updates.Images;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Tests.FineTuning;

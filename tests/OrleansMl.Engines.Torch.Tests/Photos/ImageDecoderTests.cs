@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Engines.Torch.Tests.Graphs;
 using OrleansMl.Engines.Torch.Tests.Native;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Engines.Torch.Tests.Photos;
 

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Preprocessing.Tokenizers;
 using OrleansMl.Engines.Torch.Tests.Graphs;
 using OrleansMl.Engines.Torch.Tests.Native;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Engines.Torch.Tests.Tokenizers;
 

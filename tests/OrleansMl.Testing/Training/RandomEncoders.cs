@@ -1,6 +1,7 @@
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Testing.Training;

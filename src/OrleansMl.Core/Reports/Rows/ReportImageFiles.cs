@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Reports.Rows;
 

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Serving.Explanations;
 

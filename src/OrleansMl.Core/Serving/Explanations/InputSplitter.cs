@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Preprocessing.Tokenizers;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Serving.Explanations;
 

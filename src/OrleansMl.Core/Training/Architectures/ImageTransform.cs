@@ -1,4 +1,4 @@
-using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Training.Architectures;
 

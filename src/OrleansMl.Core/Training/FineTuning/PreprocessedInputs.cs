@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Graphs.Ir;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Preprocessing.Tokenizers;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

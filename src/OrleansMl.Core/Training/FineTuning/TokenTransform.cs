@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using OrleansMl.Core.Preprocessing.Tokenizers;
 using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Watching.Descriptors;
 

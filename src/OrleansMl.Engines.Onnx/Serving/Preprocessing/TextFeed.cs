@@ -6,8 +6,8 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Preprocessing.Tokenizers;
 using OrleansMl.Core.Serving;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Preprocessing.Tokenizers;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Engines.Torch.Datasets.Embeddings;
 

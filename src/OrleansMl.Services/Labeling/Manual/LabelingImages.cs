@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Services.Labeling.Manual;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Updates.Images;
 
 namespace OrleansMl.Core.Training.Architectures.Images;
 

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>A character of normalized text, with the UTF-16 range of the original text that it came from.</summary>
 internal readonly record struct CodePoint(int Value, int Start, int End)

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>A trie over code points. Node 0 is the root.</summary>
 internal sealed class PrefixTree

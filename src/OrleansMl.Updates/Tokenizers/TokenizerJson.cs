@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>Reads the members of a <c>tokenizer.json</c> file, where null and absent mean the same.</summary>
 internal static class TokenizerJson

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Contracts;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>The normalizers of <c>tokenizer.json</c>.</summary>
 internal static class Normalizers

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>A regular expression that matches code points, as the patterns in <c>tokenizer.json</c> expect.</summary>
 internal sealed class TextPattern

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>A token and the range of the text that it came from.</summary>
 /// <param name="Id">The token's index in the vocabulary.</param>

@@ -1,4 +1,4 @@
-namespace OrleansMl.Core.Preprocessing;
+namespace OrleansMl.Updates.Images;
 
 /// <summary>The interpolation of a resize. The filters are antialiased, as in Pillow.</summary>
 public enum ResizeFilter

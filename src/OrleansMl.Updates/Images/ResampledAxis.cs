@@ -1,8 +1,9 @@
-namespace OrleansMl.Core.Preprocessing;
+namespace OrleansMl.Updates.Images;
 
 /// <summary>The source pixels and their weights for each result pixel along one axis.</summary>
-internal sealed class ResampledAxis
+public sealed class ResampledAxis
 {
+    /// <summary>Computes the weights.</summary>
     /// <param name="extent">The source's length. It is fractional if the last pixel of a reduced JPEG is incomplete.</param>
     /// <param name="resized">The length before the center crop.</param>
     /// <param name="cropped">The result's length.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>SentencePiece's unigram model, as in XLM-RoBERTa and T5: the Viterbi algorithm finds the most likely segmentation.</summary>
 /// <remarks>Hugging Face sums scores in double precision, which decides ties. Microsoft.ML.Tokenizers takes single-precision scores.</remarks>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>Finds the tokens that are never split, such as <c>[MASK]</c>, in a text.</summary>
 internal sealed class AddedTokens

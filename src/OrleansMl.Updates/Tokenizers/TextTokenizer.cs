@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansMl.Contracts;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>Converts text to the token IDs that Hugging Face's <c>tokenizers</c> produces from the same <c>tokenizer.json</c>. Thread-safe.</summary>
 public sealed class TextTokenizer

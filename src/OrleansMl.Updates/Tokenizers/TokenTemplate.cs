@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>The special tokens that the post-processor of <c>tokenizer.json</c> puts before and after a single text.</summary>
 internal sealed class TokenTemplate

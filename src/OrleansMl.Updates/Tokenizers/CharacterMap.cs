@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>SentencePiece's precompiled normalization rules: a double-array trie over UTF-8, followed by zero-terminated replacements.</summary>
 internal sealed class CharacterMap

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.ML.Tokenizers;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>The <c>model</c> of <c>tokenizer.json</c>, which splits a word into tokens.</summary>
 internal abstract class SubwordModel

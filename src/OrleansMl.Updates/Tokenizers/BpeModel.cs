@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.ML.Tokenizers;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>Byte-pair encoding, as in GPT-2, RoBERTa and Llama.</summary>
 internal sealed class BpeModel : SubwordModel

@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>Unicode normalization and character classes, for the Unicode versions that Hugging Face's tokenizers use.</summary>
 /// <remarks><see cref="string.Normalize()"/> returns its input unchanged under invariant globalization, which all processes use.</remarks>

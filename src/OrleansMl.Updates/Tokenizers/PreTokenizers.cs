@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace OrleansMl.Core.Preprocessing.Tokenizers;
+namespace OrleansMl.Updates.Tokenizers;
 
 /// <summary>The pre-tokenizers of <c>tokenizer.json</c>, which split normalized text into non-empty words.</summary>
 internal static class PreTokenizers

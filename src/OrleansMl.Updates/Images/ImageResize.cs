@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 
-namespace OrleansMl.Core.Preprocessing;
+namespace OrleansMl.Updates.Images;
 
 /// <summary>A resize followed by a center crop. By default, the whole image is stretched to the result's size.</summary>
 /// <param name="Height">The result's height in pixels.</param>
@@ -49,7 +49,7 @@ public sealed record ImageResize(int Height, int Width)
     }
 
     /// <summary>Returns the size of an image before the crop, rounded down as in torchvision and transformers.</summary>
-    internal (long Height, long Width) SizeBeforeCrop(long height, long width)
+    public (long Height, long Width) SizeBeforeCrop(long height, long width)
     {
         if (ShortestEdge is not { } edge)
             return (ResizeHeight ?? Height, ResizeWidth ?? Width);

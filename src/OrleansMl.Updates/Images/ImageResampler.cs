@@ -3,13 +3,13 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
-namespace OrleansMl.Core.Preprocessing;
+namespace OrleansMl.Updates.Images;
 
 /// <summary>
 /// Resizes by separable convolution. Pretrained models expect Pillow's filters, which widen with the reduction; Skia's filters do not,
 /// and would cause aliasing.
 /// </summary>
-internal static class ImageResampler
+public static class ImageResampler
 {
     /// <summary>The weights of ITU-R BT.601.</summary>
     private static readonly Vector4 Luma = new(0.299f, 0.587f, 0.114f, 0);
