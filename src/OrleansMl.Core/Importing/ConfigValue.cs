@@ -1,6 +1,5 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
-using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Core.Importing;
 
@@ -15,7 +14,11 @@ internal readonly record struct ConfigValue(string File, string Path, JsonElemen
         new(
             File,
             $"{Path}.{key}".TrimStart('.'),
-            As(JsonValueKind.Object, "an object")?.Optional(key)
+            As(JsonValueKind.Object, "an object") is { } members
+            && members.TryGetProperty(key, out var member)
+            && member.ValueKind != JsonValueKind.Null
+                ? member
+                : null
         );
 
     public static ConfigValue Parse(string file, string? text)
