@@ -6,9 +6,12 @@ public sealed record DeviceTarget
     /// <summary>The column's name.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The graph's input, of shape [N]: INT64 indices into <see cref="Classes"/>, or FP32 values in the column's own units.</summary>
+    /// <summary>The graph's input, of shape [N]: INT64 indices into <see cref="Classes"/>, or the column's own values.</summary>
     public required string Tensor { get; init; }
 
     /// <summary>The labels as text (<c>true</c> and <c>false</c> for booleans), or null for a numeric target.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
+
+    /// <summary>For a target without classes: <c>FP64</c>, <c>BYTES</c> (a string that lists tags), or null for <c>FP32</c>.</summary>
+    public string? Datatype { get; init; }
 }

@@ -1,0 +1,35 @@
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Federated.Packaging;
+
+/// <summary>What a federated job declares about an input of an imported model.</summary>
+public sealed record DeclaredInput
+{
+    /// <summary>The model's input.</summary>
+    [Key("The name of the model's input.")]
+    [Text("an input name", 1_000)]
+    public required string Name { get; init; }
+
+    /// <summary>The column of the devices' examples; null: the name.</summary>
+    [Key("The column of the devices' examples that the input reads.", Unset = "the input's name")]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Column { get; init; }
+
+    /// <summary>What the column holds.</summary>
+    [Key(
+        "What devices supply: a decoded image, which the graph gets as values from 0 to 255; a text; or a vector with the input's own shape."
+    )]
+    [Words("image", "text", "vector")]
+    public required FeatureType Type { get; init; }
+
+    /// <summary>The dimensions of one example; none: those that the model declares.</summary>
+    [Key(
+        "The shape of one example. For an image: height, width and channels.",
+        Unset = "the shape that the model declares"
+    )]
+    [Count(1, 8)]
+    [Range(1, 1_000_000)]
+    public IReadOnlyList<int> Shape { get; init; } = [];
+}

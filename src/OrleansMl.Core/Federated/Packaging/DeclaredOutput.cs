@@ -1,0 +1,38 @@
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration.Features;
+
+namespace OrleansMl.Core.Federated.Packaging;
+
+/// <summary>A target that a federated job declares, because the cluster has no dataset to read it from.</summary>
+public sealed record DeclaredOutput
+{
+    /// <summary>The target's type.</summary>
+    [Key("The type of the target.")]
+    [Words("category", "ordinal", "tags", "binary", "number")]
+    public required FeatureType Type { get; init; }
+
+    /// <summary>The name of the served model's output.</summary>
+    [Key("The name of the served model's output.")]
+    [Text(
+        "a name of 1 to 64 ASCII letters, digits and '_', beginning with a letter or '_'",
+        64,
+        "^[A-Za-z_][A-Za-z0-9_]*$"
+    )]
+    public required string Name { get; init; }
+
+    /// <summary>The column of the devices' examples; null: the name.</summary>
+    [Key("The column of the devices' examples that holds the target.", Unset = "the output's name")]
+    [Text(DocumentTexts.Column, DocumentTexts.ColumnLength)]
+    public string? Column { get; init; }
+
+    /// <summary>The labels; none: those of the start version.</summary>
+    [Key(
+        "The class labels or tags. List ordinal classes from lowest to highest.",
+        For = "category ordinal tags",
+        Unset = "the labels that the model was imported with"
+    )]
+    [Count(2, 10_000)]
+    [Text("a label", 1_000)]
+    public IReadOnlyList<string> Classes { get; init; } = [];
+}

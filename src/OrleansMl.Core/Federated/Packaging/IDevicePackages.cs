@@ -1,0 +1,25 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Federated.Packaging;
+
+/// <summary>Derives the files that devices train with from a model version.</summary>
+public interface IDevicePackages
+{
+    /// <summary>Checks a version and the result of <see cref="ModelTuning.ToJson"/> without a worker process.</summary>
+    /// <exception cref="InvalidInputException">Devices cannot train the version. The message names the key or the operator.</exception>
+    Task CheckAsync(ModelVersionId start, string? tuning, CancellationToken cancellationToken);
+
+    /// <summary>Builds and verifies the files on a compute slot. A repeated call finds the same task, and retries it if it has failed.</summary>
+    /// <exception cref="InvalidInputException">The task failed.</exception>
+    Task<DevicePackage> BuildAsync(
+        string job,
+        ModelVersionId start,
+        string? tuning,
+        long seed,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Cancels the task, if it exists.</summary>
+    Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed);
+}

@@ -1,0 +1,13 @@
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Federated.Packaging;
+
+/// <summary>Identifies the files that a job's devices train with.</summary>
+/// <param name="Start">The version that the job starts from.</param>
+/// <param name="Tuning">The result of <see cref="ModelTuning.ToJson"/>.</param>
+/// <param name="Seed">The seed of new heads and adapters.</param>
+public sealed record PackageRequest(ModelVersionId Start, string? Tuning = null, long Seed = 0)
+{
+    /// <summary>The kind of the task that builds the files.</summary>
+    public const string Kind = "device-package";
+}
