@@ -36,4 +36,8 @@ public sealed record Derivation
     /// <summary>The names and sizes of the imported files, if the operation is an import. Null if the files were not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ImportedFile>? Sources { get; init; }
+
+    /// <summary>When the resource was deleted; null if it exists. Once the resource is purged, the step is a stub with an empty hash.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? DeletedAt { get; init; }
 }
