@@ -37,6 +37,8 @@ public sealed class ExportedCases : IDisposable
         "gru/script/17",
         "convnext/script/12",
         "bert/script/14",
+        "bert_lora/script/17",
+        "packed/script/17",
         "gated/unoptimized/18",
         "llama/dynamo/23",
     ];

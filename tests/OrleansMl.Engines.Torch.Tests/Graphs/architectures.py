@@ -47,6 +47,30 @@ class Recurrent(nn.Module):
         return self.head(self.rnn(x)[0].mean(1))
 
 
+class Packed(nn.Module):
+    """An embedding and a stacked LSTM that reads each text only to its own length."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.embed, self.rnn = nn.Embedding(50, 5), nn.LSTM(5, 8, 2, bidirectional=True)
+
+    def forward(self, ids: Tensor, mask: Tensor) -> Tensor:
+        packed = nn.utils.rnn.pack_padded_sequence(self.embed(ids.t()), mask.sum(1), enforce_sorted=False)
+        outputs, (hidden, cell) = self.rnn(packed)
+        return nn.utils.rnn.pad_packed_sequence(outputs)[0].sum(0) + torch.cat([hidden[-1], cell[-2]], 1)
+
+
+class Lora(nn.Module):
+    def __init__(self, base: nn.Linear, rank: int = 4) -> None:
+        super().__init__()
+        self.base = base
+        self.lora_a = nn.Linear(base.in_features, rank, bias=False)
+        self.lora_b = nn.Linear(rank, base.out_features, bias=False)
+
+    def forward(self, x: Tensor) -> Tensor:
+        return self.base(x) + self.lora_b(self.lora_a(x)) * 2
+
+
 class UNet(nn.Module):
     def __init__(self, width: int) -> None:
         super().__init__()
@@ -196,6 +220,14 @@ def bert(full: bool) -> Case:
     return encoder(transformers.BertConfig, full, intermediate_size=32, max_position_embeddings=16)
 
 
+def bert_lora(full: bool) -> Case:
+    sizes = {"intermediate_size": 32, "max_position_embeddings": 16, "num_hidden_layers": 2}
+    module, inputs = encoder(transformers.BertConfig, full, **sizes)
+    for attention in [layer for layer in module.modules() if hasattr(layer, "query")]:
+        attention.query, attention.value = Lora(attention.query), Lora(attention.value)
+    return module, inputs
+
+
 def distilbert(full: bool) -> Case:
     return encoder(transformers.DistilBertConfig, full, hidden_dim=32, max_position_embeddings=16)
 
@@ -244,12 +276,14 @@ ARCHITECTURES: dict[str, Callable[[bool], Case]] = {
     "shufflenet": shufflenet,
     "unet": lambda full: (UNet(32 if full else 4), images(64 if full else 8)),
     "bert": bert,
+    "bert_lora": bert_lora,
     "distilbert": distilbert,
     "gpt2": lambda _: decoder(transformers.GPT2Config),
     "llama": lambda _: decoder(transformers.LlamaConfig, intermediate_size=32, num_key_value_heads=2),
     "transformer": lambda _: (Sequence(), steps(5)),
     "lstm": lambda _: (Recurrent(nn.LSTM, bidirectional=True), steps(5)),
     "gru": lambda _: (Recurrent(nn.GRU), steps(5)),
+    "packed": lambda _: (Packed(), tokens),
     "gated": lambda _: (Gated(), steps(5)),
     # The TorchScript exporter fixes the length in nn.MultiheadAttention.
     "shared": lambda _: (Shared(), lambda batch, _: tokens(batch, 6)),
