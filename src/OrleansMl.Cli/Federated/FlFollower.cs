@@ -26,6 +26,7 @@ internal static class FlFollower
     )
     {
         var told = 0;
+        HashSet<string> noted = [];
         FederatedJobPhase? phase = null;
         try
         {
@@ -39,6 +40,7 @@ internal static class FlFollower
             )!;
             if (!session.Json || !eachChange)
                 session.Result(last, () => Finish(session, last));
+            WriteNotes(last);
             FlText.NoteResampling(session, last);
             return last.Phase == FederatedJobPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
         }
@@ -50,8 +52,16 @@ internal static class FlFollower
             return ExitCodes.Interrupted;
         }
 
+        void WriteNotes(FederatedJobSnapshot change)
+        {
+            foreach (var note in (change.Notes ?? []).Where(noted.Add))
+                session.Note($"note: {note}");
+        }
+
         async Task PrintAsync(FederatedJobSnapshot change)
         {
+            WriteNotes(change);
+
             while (change.LastRound is { } newest && newest.Round > told)
             {
                 // Where several have passed since the last look, all are told.

@@ -17,7 +17,7 @@ internal static class FlText
     /// <summary>Writes the notes about a job's settings to standard error.</summary>
     public static void Notes(CliSession session, FederatedJobSnapshot job)
     {
-        foreach (var note in FederatedNotes.Find(job.Spec))
+        foreach (var note in FederatedNotes.Find(job.Spec).Concat(job.Notes ?? []))
             session.Note($"note: {note}");
     }
 
@@ -44,10 +44,16 @@ internal static class FlText
             $"submitted {TextFormat.Time(job.SubmittedAt)}"
                 + (job.EndedAt is null ? "" : $", ended {TextFormat.Time(job.EndedAt)}")
         );
+        if (job.Graph is { } graph)
+            session.Line(
+                $"training graph: {job.SharedWeights:N0} shared weights; devices download {TextFormat.Bytes(graph.DownloadBytes)} once, and need about {TextFormat.Bytes(graph.MemoryBytes)} of memory and {graph.Operators.Count} operators of opset {graph.Opset}"
+            );
         if (job.Round > 0)
             session.Line(LatestRound(job));
         if (job.Steps.Count > 0)
             session.Line($"devices: {Steps(job.Steps)}");
+        if (FederatedNotes.DescribeDeclined(job.Declined) is { } declined)
+            session.Line($"declined check-ins: {declined}");
         if (Traffic(job.BytesDown, job.BytesUp) is { Length: > 0 } traffic)
             session.Line($"traffic: {traffic}");
         if (job.Privacy is { } privacy)

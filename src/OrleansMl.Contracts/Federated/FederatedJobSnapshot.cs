@@ -94,4 +94,20 @@ public sealed record FederatedJobSnapshot
     /// <summary>The number of successful rounds, or null if the silo runs an older release. Only successful rounds count towards <c>stop.rounds</c>.</summary>
     [Id(20)]
     public int? SucceededRounds { get; init; }
+
+    /// <summary>The training graph and its requirements, or null if the job has none or is still being prepared.</summary>
+    [Id(30)]
+    public DeviceGraph? Graph { get; init; }
+
+    /// <summary>The number of weights that devices exchange with the server in a round, or null if the job is still being prepared.</summary>
+    [Id(31)]
+    public long? SharedWeights { get; init; }
+
+    /// <summary>What preparation found out about the model, such as what is trained or why there is no training graph. May be null.</summary>
+    [Id(32)]
+    public IReadOnlyList<string>? Notes { get; init; }
+
+    /// <summary>The <see cref="RoundRecord.Declined"/> check-ins of the latest round or, if it has none, of the round before.</summary>
+    [Id(33)]
+    public IReadOnlyDictionary<string, int>? Declined { get; init; }
 }

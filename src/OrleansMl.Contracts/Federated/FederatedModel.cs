@@ -38,4 +38,12 @@ public sealed record FederatedModel
     /// </summary>
     [Id(5)]
     public int Clusters { get; init; } = 1;
+
+    /// <summary>The keys that say what devices train, such as <c>output_features</c> and <c>lora</c>, as JSON. Null if none is set.</summary>
+    [Id(6)]
+    public string? Tuning { get; init; }
+
+    /// <summary>Whether the job has a training graph. If null, a configured network starts without one when none can be built.</summary>
+    [Id(7)]
+    public bool? Graph { get; init; }
 }

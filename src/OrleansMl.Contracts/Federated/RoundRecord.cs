@@ -72,4 +72,11 @@ public sealed record RoundRecord
     /// <summary>The total size in bytes of the updates that devices sent, including rejected updates.</summary>
     [Id(14)]
     public long BytesUp { get; init; }
+
+    /// <summary>
+    /// The number of check-ins that got no task because the device lacked something, such as <c>memory</c>, <c>operator Conv</c> or
+    /// <c>capability graph</c>. Null if there were none.
+    /// </summary>
+    [Id(30)]
+    public IReadOnlyDictionary<string, int>? Declined { get; init; }
 }

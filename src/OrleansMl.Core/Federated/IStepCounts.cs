@@ -18,4 +18,7 @@ public interface IStepCounts
     /// <param name="down">Bytes of weights that it got.</param>
     /// <param name="up">Bytes of updates that came from it, whatever became of them.</param>
     void Moved(string job, int round, long device, long down, long up);
+
+    /// <summary>Counts a check-in that got no task because the device does not meet a requirement of the round.</summary>
+    void Declined(string job, int round, string requirement);
 }

@@ -28,6 +28,7 @@ internal sealed class CheckInEndpoint(
     public const int Protocol = 1;
 
     private const int MaxWaitSeconds = 60;
+    private const int MaxOperators = 1_000;
     private const int MaxBytes = 64 * 1024;
     private const int FirstBuffer = 1024;
 
@@ -68,7 +69,11 @@ internal sealed class CheckInEndpoint(
             device,
             Check(request),
             CapabilityNames.Read(request.Capabilities ?? [])
-        );
+        )
+        {
+            MemoryBytes = request.MemoryBytes,
+            Operators = request.Operators?.ToHashSet(),
+        };
         var answer =
             request.WaitSeconds == 0
                 ? selector.CheckIn(ask)
@@ -85,6 +90,8 @@ internal sealed class CheckInEndpoint(
                 $"Device {device.Number} is checking in too often. Wait for the retry interval before checking in again."
             );
         metrics.CheckedIn(answer.IsAccepted);
+        if (answer.Unmet is { } unmet)
+            metrics.Declined(unmet);
         return answer;
     }
 
@@ -97,6 +104,14 @@ internal sealed class CheckInEndpoint(
         if (request.WaitSeconds is < 0 or > MaxWaitSeconds)
             throw RequestException.Invalid(
                 $"waitSeconds: expected 0 to {MaxWaitSeconds}, got {request.WaitSeconds}."
+            );
+        if (request.MemoryBytes < 0)
+            throw RequestException.Invalid(
+                $"memoryBytes: expected 0 or more, got {request.MemoryBytes}."
+            );
+        if (request.Operators?.Count > MaxOperators)
+            throw RequestException.Invalid(
+                $"operators: expected at most {MaxOperators:N0} names, got {request.Operators.Count:N0}."
             );
         return request.Job is null ? null : QueryReading.Name(request.Job, "federated job");
     }

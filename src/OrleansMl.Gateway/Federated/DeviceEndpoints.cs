@@ -52,6 +52,7 @@ internal static class DeviceEndpoints
             .Accepts<CheckInRequest>("application/json")
             .Produces<CheckInAnswer>()
             .Refuses(400, 401, 403, 429);
+        MapJobs(devices.MapGroup("/jobs/{job}"));
         var task = devices.MapGroup("/tasks/{task}");
         task.MapGet(
                 "/plan",
@@ -110,6 +111,30 @@ internal static class DeviceEndpoints
             .Produces<UpdateAnswer>()
             .Produces<PartReceived>(StatusCodes.Status202Accepted)
             .Refuses(401, 403, 409, 413, 416, 422);
+    }
+
+    private static void MapJobs(RouteGroupBuilder jobs)
+    {
+        jobs.MapGet(
+                "/model",
+                async (string job, JobModelEndpoint endpoint, HttpContext context) =>
+                    JsonResults.Of(await endpoint.GetModelAsync(job, context))
+            )
+            .WithSummary("Get a job's current model, also after the job has ended")
+            .WithName("getDeviceModel")
+            .Produces<CurrentModel>()
+            .Refuses(400, 401, 403, 404, 409, 503);
+        jobs.MapGet(
+                "/files/{sha256}",
+                (string job, string sha256, JobModelEndpoint endpoint, HttpContext context) =>
+                    endpoint.SendFileAsync(job, sha256, context)
+            )
+            .WithSummary(
+                "Download a job's manifest, graphs, frozen weights or current weights. Supports range requests"
+            )
+            .WithName("getDeviceFile")
+            .Produces<Stream>(StatusCodes.Status200OK, Tensors)
+            .Refuses(400, 401, 403, 404);
     }
 
     private static void Refuses(this RouteHandlerBuilder route, params ReadOnlySpan<int> statuses)

@@ -41,9 +41,11 @@ internal sealed class DeviceOrigins(IOptions<DeviceOptions> options) : IStartupF
                                     HeaderNames.ContentType,
                                     HeaderNames.ContentRange,
                                     HeaderNames.IfNoneMatch,
+                                    HeaderNames.IfRange,
                                     HeaderNames.Range
                                 )
                                 .WithExposedHeaders(
+                                    HeaderNames.ContentRange,
                                     HeaderNames.ETag,
                                     HeaderNames.RetryAfter,
                                     UpdateEndpoint.ReceivedHeader

@@ -43,6 +43,7 @@ internal static class FederatedEndpoints
         services.AddSingleton<CheckInEndpoint>();
         services.AddSingleton<WeightsDeltas>();
         services.AddSingleton<WeightsEndpoint>();
+        services.AddSingleton<JobModelEndpoint>();
         services.AddSingleton<StepEndpoint>();
         services.AddSingleton<UpdateSpool>();
         services.AddSingleton<UpdateReceiver>();

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Services.Federated.Selection;
@@ -57,6 +58,10 @@ internal sealed class FederatedMetrics
 
     /// <summary>Counts a check-in that was answered.</summary>
     public void CheckedIn(bool gotWork) => _checkIns.Add(1, gotWork ? Work : None);
+
+    /// <summary>Counts a check-in of a device that lacks something that the round needs.</summary>
+    public void Declined(UnmetRequirement unmet) =>
+        _counts.Declined(unmet.Round.Job, unmet.Round.Round, unmet.Name);
 
     /// <summary>Counts a check-in that was refused for its rate.</summary>
     public void CheckInLimited() => _checkIns.Add(1, Limited);

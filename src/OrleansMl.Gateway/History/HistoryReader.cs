@@ -29,17 +29,15 @@ internal sealed class HistoryReader(
     private const int MaxUncachedLookup = 50;
     private static readonly TimeSpan LookupLifetime = TimeSpan.FromSeconds(2);
 
-    private readonly HistoryCache<
-        (HistoryScope, HistorySubject?, HistoryRange),
-        Loaded
-    > _histories = new(
-        time,
-        (loaded, age) =>
-            age < TimeSpan.FromSeconds(loaded.Rows / RowsPerCachedSecond)
-            || (loaded.Revision == recorder.Revision && age < options.Value.SamplePeriod)
-    );
+    private readonly SharedReads<(HistoryScope, HistorySubject?, HistoryRange), Loaded> _histories =
+        new(
+            time,
+            (loaded, age) =>
+                age < TimeSpan.FromSeconds(loaded.Rows / RowsPerCachedSecond)
+                || (loaded.Revision == recorder.Revision && age < options.Value.SamplePeriod)
+        );
 
-    private readonly HistoryCache<Loaded, IReadOnlyDictionary<string, long>> _current = new(
+    private readonly SharedReads<Loaded, IReadOnlyDictionary<string, long>> _current = new(
         time,
         (_, age) => age < LookupLifetime
     );

@@ -32,6 +32,11 @@ internal static class RoundServiceCollectionExtensions
         services.TryAddSingleton<IUpdateIntake, UpdateIntake>();
         services.TryAddSingleton<ISecureSteps, SecureSteps>();
         services.TryAddSingleton<StartModel>();
+        services.TryAddSingleton<TrainingGraphs>();
+        services.TryAddSingleton<StartCheck>();
+        services.TryAddSingleton<IStartCheck>(provider =>
+            provider.GetRequiredService<StartCheck>()
+        );
         services.TryAddSingleton<ModelPreparation>();
         services.TryAddSingleton<RoundEvaluation>();
         services.TryAddSingleton<RoundModels>();

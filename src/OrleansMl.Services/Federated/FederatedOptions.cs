@@ -90,6 +90,13 @@ public sealed class FederatedOptions : ICheckedOptions
     public int MaxWorkAttempts { get; set; } = 60;
 
     /// <summary>
+    /// How long a job waits for a training graph that it can do without, for example while all compute slots are busy. A job that needs
+    /// the graph, or sets <c>model.graph: true</c>, waits without a limit. Default 5 minutes.
+    /// </summary>
+    [Range(1, 86_400)]
+    public TimeSpan OptionalGraphTimeout { get; set; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>
     /// The Ed25519 public key (64 hexadecimal digits) of the authority that certifies device identities. It is used by jobs that set
     /// <c>secure.mode: active</c>. If the key is set, silos verify the signatures that devices send, and reject invalid ones. Without this
     /// check, one invalid signature can reach the other devices and make them abort the round. By default, only the devices verify the

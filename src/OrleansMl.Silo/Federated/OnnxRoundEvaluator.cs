@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Rows;
@@ -38,6 +39,9 @@ internal sealed class OnnxRoundEvaluator(
             );
         var inputs = DatasetInputs.Of(signature, dataset.Schema);
         var targets = heads.Select(head => ScoredHead.Of(head, dataset.Schema)).ToList();
+        using var images = inputs.ReadsImageFiles
+            ? await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken)
+            : null;
         var files = new List<IArtifactLease>();
         try
         {
@@ -56,6 +60,14 @@ internal sealed class OnnxRoundEvaluator(
                 file.Dispose();
         }
 
+        IEnumerable<int[]> Parts(DatasetBatch batch) =>
+            inputs.Split(
+                batch.Columns,
+                [.. RowsToScore(batch, wanted, inputs.Columns.Count)],
+                signature.RowByRow ? 1 : BatchRows,
+                images
+            );
+
         Evaluation Score()
         {
             using var session = engine.Load(model, signature);
@@ -64,10 +76,10 @@ internal sealed class OnnxRoundEvaluator(
             long scored = 0;
             foreach (var file in files)
             foreach (var batch in shards.ReadRows(file.Path, columns, 0, long.MaxValue))
-            foreach (var rows in RowsToScore(batch, wanted, inputs.Columns.Count).Chunk(BatchRows))
+            foreach (var rows in Parts(batch))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var outputs = session.Run(inputs.ToTensors(batch.Columns, rows), []);
+                var outputs = session.Run(inputs.ToTensors(batch.Columns, rows, images), []);
                 for (var i = 0; i < targets.Count; i++)
                     targets[i]
                         .Add(metrics, i, outputs, batch.Columns[inputs.Columns.Count + i], rows);

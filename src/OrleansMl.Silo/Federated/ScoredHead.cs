@@ -100,11 +100,17 @@ internal sealed class ScoredHead
         IReadOnlyList<InferenceTensor> outputs,
         string name
     ) =>
-        outputs.FirstOrDefault(output => output.Name == name) is { Datatype: "FP32" } found
-            ? MemoryMarshal.Cast<byte, float>(found.Data.Span)
-            : throw new InvalidInputException(
-                $"The model has no float32 output '{name}' to evaluate; its outputs are {string.Join(", ", outputs.Select(static o => $"'{o.Name}' {o.Datatype}"))}."
-            );
+        outputs.FirstOrDefault(output => output.Name == name) switch
+        {
+            { Datatype: "FP32" } found => MemoryMarshal.Cast<byte, float>(found.Data.Span),
+            { Datatype: "FP64" } found => Array.ConvertAll(
+                MemoryMarshal.Cast<byte, double>(found.Data.Span).ToArray(),
+                static value => (float)value
+            ),
+            _ => throw new InvalidInputException(
+                $"The model has no floating-point output '{name}' to evaluate; its outputs are {string.Join(", ", outputs.Select(static o => $"'{o.Name}' {o.Datatype}"))}."
+            ),
+        };
 
     private int ClassOf(ColumnBatch truth, int row)
     {
@@ -116,10 +122,14 @@ internal sealed class ScoredHead
             );
     }
 
-    private bool FlagOf(ColumnBatch truth, int row) =>
-        Missing(truth, row) ? throw NoValue()
-        : truth.Booleans is { } flags ? flags[row]
-        : NumberOf(truth, row) != 0;
+    private bool FlagOf(ColumnBatch truth, int row)
+    {
+        if (Missing(truth, row))
+            throw NoValue();
+        if (_head.Tag is { } tag && truth.Texts is { } texts)
+            return tag.IsIn(texts[row]!);
+        return truth.Booleans is { } flags ? flags[row] : NumberOf(truth, row) != 0;
+    }
 
     private double NumberOf(ColumnBatch truth, int row)
     {

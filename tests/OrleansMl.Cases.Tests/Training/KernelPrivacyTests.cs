@@ -1,7 +1,3 @@
-using System.Text.Json;
-using OrleansMl.Contracts;
-using OrleansMl.Contracts.Federated;
-
 namespace OrleansMl.Cases.Tests.Training;
 
 /// <summary>A kernel model's weights contain training rows, so they must never reach devices.</summary>
@@ -33,25 +29,10 @@ public sealed class KernelPrivacyTests(CasesSilo silo)
             $"{{ name: {name}, model: {{ start: {name} }}, cohort: {{ size: 2 }}, stop: {{ rounds: 1 }} }}"
         );
 
-        (await silo.Oml("fl", "submit", job)).Done();
-        var prepared = await WaitForPreparationAsync(name);
+        var submitted = await silo.Oml("fl", "submit", job);
 
-        Assert.Equal(FederatedJobPhase.Failed, prepared.Phase);
-        Assert.Contains("contain training rows", prepared.Error);
-    }
-
-    private async Task<FederatedJobSnapshot> WaitForPreparationAsync(string name)
-    {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (true)
-        {
-            var shown = (await silo.Oml("fl", "show", name, "--json")).Done();
-            var job = shown.Json.Deserialize<FederatedJobSnapshot>(ContractsJson.Options)!;
-            if (job.Phase is not FederatedJobPhase.Preparing)
-                return job;
-
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
+        Assert.NotEqual(0, submitted.Code);
+        Assert.Contains("contain training rows", submitted.Error);
     }
 
     private async Task<string> WriteAsync(string name, string text)

@@ -38,4 +38,7 @@ public sealed class WorldStepCounts : IStepCounts
         lock (_told)
             _told[(job, round, step)] = _told.GetValueOrDefault((job, round, step)) + 1;
     }
+
+    public void Declined(string job, int round, string requirement) =>
+        Reached(job, round, requirement);
 }

@@ -129,6 +129,8 @@ public sealed record FederatedDocument : IUsesResources
                 RegisterEvery = content.Model.RegisterEvery,
                 Personal = content.Model.Personal,
                 Clusters = content.Model.Clusters,
+                Tuning = content.Model.ToJson(),
+                Graph = content.Model.Graph,
             },
             Cohort = cohort with
             {

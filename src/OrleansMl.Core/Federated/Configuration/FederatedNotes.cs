@@ -49,6 +49,21 @@ public static class FederatedNotes
         return $"{cohorts} sampled again. Resampling a cohort costs extra privacy budget. The reported ε includes this cost, so the job may stop early. Lower cohort.quorum.";
     }
 
+    /// <summary>Lists what the devices of declined check-ins lacked, most frequent first. Returns null if none were declined.</summary>
+    public static string? DescribeDeclined(IReadOnlyDictionary<string, int>? declined)
+    {
+        if (declined is not { Count: > 0 })
+            return null;
+
+        return string.Join(
+            ", ",
+            declined
+                .OrderByDescending(static count => count.Value)
+                .ThenBy(static count => count.Key, StringComparer.Ordinal)
+                .Select(static count => $"{count.Value:N0} for lack of {count.Key}")
+        );
+    }
+
     private static IEnumerable<string> Aggregation(FederatedSpec spec)
     {
         var (rule, strategy) = (spec.Aggregation.Rule, spec.Strategy.Type);

@@ -1,12 +1,13 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Core.Federated.Configuration;
 
 /// <summary>The keys under <c>model</c>.</summary>
-internal sealed record ModelContent
+internal sealed record ModelContent : ModelTuning
 {
     [Key(
         "The model version that provides the initial weights. If you give an alias, it is resolved to a version when the job is submitted.",
@@ -51,4 +52,10 @@ internal sealed record ModelContent
     )]
     [Range(1, ClusterTensors.Most)]
     public int Clusters { get; init; } = 1;
+
+    [Key(
+        "Whether devices get an ONNX training graph, which the device SDKs need. If true, the job waits until a compute slot has built it. If false, devices must bring their own training code.",
+        Unset = "true, but a configured network starts without a graph if none can be built"
+    )]
+    public bool? Graph { get; init; }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Core.Federated.Devices;
@@ -23,4 +24,15 @@ public static class DeviceProjects
             changed.Remove(Label);
         return DeviceLabels.Check(changed);
     }
+
+    /// <summary>Checks whether a device with these labels may take part in a project's job.</summary>
+    public static bool IsEligible(
+        IReadOnlyDictionary<string, string> labels,
+        string project,
+        CohortSpec cohort
+    ) =>
+        Of(labels) == project
+        && cohort.Labels.All(wanted =>
+            labels.TryGetValue(wanted.Key, out var value) && wanted.Value.Contains(value)
+        );
 }

@@ -16,6 +16,7 @@ public static class CapabilityNames
         ("control", DeviceCapabilities.Control),
         ("noise", DeviceCapabilities.Noise),
         ("clusters", DeviceCapabilities.Clusters),
+        ("graph", DeviceCapabilities.Graph),
     ];
 
     /// <summary>What a device names; names that are not known here are of a newer protocol, and passed over.</summary>
@@ -56,6 +57,12 @@ public static class CapabilityNames
             needed |= DeviceCapabilities.Noise;
         if (plan.Clusters > 1)
             needed |= DeviceCapabilities.Clusters;
+        if (plan.Model.Graph is { Required: true })
+            needed |= DeviceCapabilities.Graph;
         return needed;
     }
+
+    /// <summary>Returns the names of some capabilities.</summary>
+    internal static string[] Of(DeviceCapabilities capabilities) =>
+        [.. Names.Where(each => capabilities.HasFlag(each.Value)).Select(each => each.Name)];
 }

@@ -33,4 +33,7 @@ public enum DeviceCapabilities
 
     /// <summary><c>clusters</c>: chooses among several models the one that fits its examples best.</summary>
     Clusters = 256,
+
+    /// <summary><c>graph</c>: runs the job's ONNX training graph.</summary>
+    Graph = 512,
 }

@@ -10,4 +10,11 @@ public readonly record struct DeviceRequest(
     DeviceClaims Device,
     string? Job,
     DeviceCapabilities Capabilities
-);
+)
+{
+    /// <summary>The memory that the device can spend on a training graph, or null for no limit.</summary>
+    public long? MemoryBytes { get; init; }
+
+    /// <summary>The ONNX operators that the device's runtime has, or null if it has all of them.</summary>
+    public IReadOnlySet<string>? Operators { get; init; }
+}

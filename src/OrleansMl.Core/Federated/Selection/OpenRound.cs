@@ -79,10 +79,9 @@ internal sealed class OpenRound
     /// <summary>Notes that it is no longer offered.</summary>
     public void Close(DateTimeOffset now) => Volatile.Write(ref _closedTicks, now.UtcTicks);
 
-    /// <summary>Whether the device may have a part in it at all.</summary>
+    /// <summary>Checks whether the device belongs to the round's cohort, whatever its capabilities.</summary>
     public bool IsEligible(in DeviceRequest ask) =>
-        (ask.Capabilities & Needs) == Needs
-        && (_labelSets is null || _labelSets.Contains(ask.Device.LabelSet))
+        (_labelSets is null || _labelSets.Contains(ask.Device.LabelSet))
         && (_members is null || Array.BinarySearch(_members, ask.Device.Number) >= 0)
         && Array.BinarySearch(_resting, ask.Device.Number) < 0;
 

@@ -15,4 +15,7 @@ public readonly record struct SelectionResult(
     /// <summary>Whether the device got work.</summary>
     [MemberNotNullWhen(true, nameof(Round))]
     public bool IsAccepted => Round is not null;
+
+    /// <summary>What the device lacks, if that is why it got no task.</summary>
+    public UnmetRequirement? Unmet { get; init; }
 }

@@ -25,6 +25,7 @@ internal sealed class DeviceGrpcService(
     DeviceTasks tasks,
     UpdateReceiver updates,
     StepEndpoint steps,
+    JobModelEndpoint models,
     ILocalArtifacts artifacts,
     WeightsDeltas deltas,
     FederatedMetrics metrics,
@@ -101,6 +102,8 @@ internal sealed class DeviceGrpcService(
                         Job = request.Job.Length > 0 ? request.Job : null,
                         Capabilities = request.Capabilities,
                         WaitSeconds = request.WaitSeconds,
+                        MemoryBytes = request.MemoryBytes == 0 ? null : request.MemoryBytes,
+                        Operators = request.Operators.Count == 0 ? null : request.Operators,
                     },
                     http
                 );
@@ -161,6 +164,43 @@ internal sealed class DeviceGrpcService(
                 file.Position = request.Offset;
                 await SendAsync(file, responseStream, http.RequestAborted);
                 metrics.Sent(round, DeviceCaller.Of(http).Number, round.BaseBytes - request.Offset);
+                return true;
+            }
+        );
+
+    public override Task<ModelReply> GetModel(ModelRequest request, ServerCallContext context) =>
+        RunAsync(
+            context,
+            isOpen: false,
+            async http => new ModelReply
+            {
+                Model = JsonSerializer.Serialize(
+                    await models.GetModelAsync(request.Job, http),
+                    ContractsJson.Options
+                ),
+            }
+        );
+
+    public override Task GetFile(
+        FileRequest request,
+        IServerStreamWriter<Chunk> responseStream,
+        ServerCallContext context
+    ) =>
+        RunAsync(
+            context,
+            isOpen: false,
+            async http =>
+            {
+                var id = await models.RequireFileAsync(request.Job, request.Sha256, http);
+                using var lease = await artifacts.AcquireAsync(id, http.RequestAborted);
+                await using var file = File.OpenRead(lease.Path);
+                if (request.Offset < 0 || request.Offset > file.Length)
+                    throw RequestException.Invalid(
+                        $"offset: expected 0 to {file.Length} (the size of the file), got {request.Offset}."
+                    );
+
+                file.Position = request.Offset;
+                await SendAsync(file, responseStream, http.RequestAborted);
                 return true;
             }
         );

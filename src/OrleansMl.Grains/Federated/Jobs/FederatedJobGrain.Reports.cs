@@ -59,6 +59,7 @@ internal sealed partial class FederatedJobGrain
         {
             Plan = plan,
             Spec = state.Spec!,
+            Template = state.Start!.Template(),
             Oldest = RoundPlans.Oldest(state.Spec!, plan.Round),
             PreviousBase = state.Bases.Count > 1 ? state.Bases[^2] : null,
             MedianNorm = state.Newest?.DeviceMetrics.GetValueOrDefault(LeafTotals.MedianNorm) ?? 0,
@@ -104,7 +105,11 @@ internal sealed partial class FederatedJobGrain
 
         // A resumed job keeps its current weights.
         var bases = state.Bases.Count > 0 ? state.Bases : [model.Base];
-        await _references.AddAsync(Owner, [.. bases, model.Layout], cancellationToken);
+        await _references.AddAsync(
+            Owner,
+            [.. model.PackageFiles().Union([.. bases, model.Layout])],
+            cancellationToken
+        );
         LogPrepared(_logger, Job, model.Start, model.Elements);
 
         await StartNextRoundAsync(

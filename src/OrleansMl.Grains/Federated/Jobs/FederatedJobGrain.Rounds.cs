@@ -71,7 +71,14 @@ internal sealed partial class FederatedJobGrain
         else if (state.Phase is FederatedJobPhase.Preparing && state.Spec is not null)
         {
             if (TryBeginAttempt() && await FindStartAsync(state, cancellationToken) is { } spec)
-                _work.Prepare(new PreparationSpec { Job = Job, Spec = spec });
+                _work.Prepare(
+                    new PreparationSpec
+                    {
+                        Job = Job,
+                        Spec = spec,
+                        Previous = state.Start,
+                    }
+                );
         }
         else if (RoundDecisions.HasUnregisteredWeights(state))
         {
@@ -138,6 +145,8 @@ internal sealed partial class FederatedJobGrain
             Leaves = state.Leaves,
             ServerState = state.ServerState,
             Start = state.Start!.Start,
+            Template = state.Start.Template(),
+            Statistics = state.Start.Statistics,
             Register =
                 RoundDecisions.MayRegister(state) || RoundDecisions.HasUnregisteredWeights(state),
             Evaluate =
@@ -208,6 +217,7 @@ internal sealed partial class FederatedJobGrain
                 .. RoundDecisions
                     .Made(result)
                     .Except(state.Bases)
+                    .Except(state.Start!.PackageFiles())
                     .Where(id => id != state.ServerState),
             ],
             CancellationToken.None
@@ -332,6 +342,7 @@ internal sealed partial class FederatedJobGrain
             Selected = steps[RoundSteps.Task],
             Accepted = accepted,
             Refused = _deviceReports.Refused,
+            Declined = _deviceReports.Declined,
             Steps = steps,
             BytesDown = _deviceReports.BytesDown,
             BytesUp = _deviceReports.BytesUp,

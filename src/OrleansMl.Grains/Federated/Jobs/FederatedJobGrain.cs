@@ -12,6 +12,7 @@ using OrleansMl.Core.Rounds;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Federated;
+using OrleansMl.Services.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Starting;
@@ -188,6 +189,14 @@ internal sealed partial class FederatedJobGrain
         return Task.FromResult(_state.Current.Spec is null ? null : CreateSnapshot());
     }
 
+    public Task<PublishedModel?> GetModelAsync(CancellationToken cancellationToken)
+    {
+        // Devices can name any job, and must not fill the silo with empty activations.
+        if (_state.Current.Spec is null)
+            DeactivateOnIdle();
+        return Task.FromResult(JobModels.Publish(_state.Current));
+    }
+
     public async Task<FederatedJobSnapshot?> WaitAsync(
         long seen,
         CancellationToken cancellationToken
@@ -336,6 +345,10 @@ internal sealed partial class FederatedJobGrain
             Privacy = state.Privacy,
             ResampledCohorts = state.ResampledCohorts,
             Version = state.Version,
+            Graph = state.Start?.Describe(state.Spec!.Work).Graph,
+            SharedWeights = state.Start?.Elements,
+            Notes = JobModels.Notes(state),
+            Declined = _deviceReports.Declined ?? state.LastRound?.Declined,
             PauseRequested = state.PauseRequested,
             Error = state.Error ?? _blockedReason ?? DescribeMissingDevices(state),
             SubmittedAt = state.SubmittedAt,
@@ -379,15 +392,11 @@ internal sealed partial class FederatedJobGrain
             ?? throw new InvalidInputException(
                 $"federated job '{Job}', model.start: expected an initial model version, got none."
             );
-        var version =
+        _ =
             await GrainFactory
                 .GetGrain<IModelGrain>(start.Name)
                 .GetVersionAsync(start.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {start} was not found.");
-        if (version.Weights is null)
-            throw new InvalidInputException(
-                $"federated job '{Job}', model.start: {start} was registered without a weights file, which devices need for training. Start from a version that was trained in this cluster."
-            );
     }
 
     private async Task HoldDatasetAsync(FederatedSpec spec, CancellationToken cancellationToken)

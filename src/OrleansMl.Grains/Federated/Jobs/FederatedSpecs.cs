@@ -65,6 +65,8 @@ internal static class FederatedSpecs
             string.Join(", ", next.Model.Personal)
         );
         RequireUnchanged("model.clusters", now.Model.Clusters, next.Model.Clusters);
+        RequireUnchanged("model.graph", now.Model.Graph, next.Model.Graph);
+        RequireUnchanged("model", now.Model.Tuning, next.Model.Tuning);
         RequireUnchanged("strategy.type", now.Strategy.Type, next.Strategy.Type);
         RequireUnchanged("secure", now.Secure is not null, next.Secure is not null);
         RequireUnchanged(

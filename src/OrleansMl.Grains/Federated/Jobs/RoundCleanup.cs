@@ -23,8 +23,8 @@ internal sealed class RoundCleanup(
     {
         var cancellationToken = CancellationToken.None;
         var job = state.Spec!.Name;
-        if (state.Dropped.Count > 0)
-            await references.RemoveAsync(Owner(job), state.Dropped, cancellationToken);
+        if (JobModels.FindUnneeded(state) is { Count: > 0 } unneeded)
+            await references.RemoveAsync(Owner(job), unneeded, cancellationToken);
         if (state.LastRound is { } record)
             await CleanUpRoundAsync(state, record, keepRounds);
 

@@ -110,7 +110,7 @@ internal static class RoundPlans
         {
             // The learning rate and seeds change every round, so each round has its own plan revision.
             Revision = round,
-            Model = state.Start!.Model,
+            Model = state.Start!.Describe(work),
             Work = new DeviceWork
             {
                 Epochs = work.Epochs,

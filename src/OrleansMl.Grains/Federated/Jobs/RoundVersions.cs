@@ -44,6 +44,14 @@ internal static class RoundVersions
                     },
                 ];
 
+        var template = state.Start.Template();
+        var origin = template is { HasNewOutputs: true }
+            ? parent.Lineage with
+            {
+                Config = null,
+                Data = null,
+            }
+            : parent.Lineage;
         Initiators.Set(state.Initiators, spec.SubmittedBy);
         var versions = new List<ModelVersionId>();
         foreach (var (name, model) in ClusterNames.Of(spec.Model).Zip(models))
@@ -59,17 +67,18 @@ internal static class RoundVersions
                         CommandId = command,
                         Onnx = model.Onnx!.Value,
                         Weights = model.Weights,
-                        Signature = parent.Signature,
+                        Signature = template?.Signature ?? parent.Signature,
                         // Copy the architecture and data description from the initial version, because later jobs and
                         // runs read them here.
                         Lineage = new ModelLineage
                         {
                             Parent = start,
-                            Config = parent.Lineage.Config,
-                            DataDecides = parent.Lineage.DataDecides,
-                            UsesRevisedDefaults = parent.Lineage.UsesRevisedDefaults,
-                            Dataset = parent.Lineage.Dataset,
-                            Data = parent.Lineage.Data,
+                            Config = origin.Config,
+                            DataDecides = origin.DataDecides,
+                            UsesRevisedDefaults = origin.UsesRevisedDefaults,
+                            Dataset = origin.Dataset,
+                            Data = origin.Data,
+                            Encoders = origin.Encoders,
                             Source = command,
                         },
                         Evaluations = model.Evaluations,

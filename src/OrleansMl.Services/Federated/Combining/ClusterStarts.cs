@@ -24,8 +24,16 @@ public static class ClusterStarts
     /// <param name="clusters">Models, 2 or more.</param>
     /// <param name="seed">The same seed gives the same file on every machine.</param>
     /// <param name="to">The file to write.</param>
+    /// <param name="statistics">The tensors that all models get unchanged.</param>
     /// <exception cref="InvalidDataException">All weights are 0, so that no share of them makes a difference.</exception>
-    public static void Write(string from, UpdateLayout one, int clusters, long seed, string to)
+    public static void Write(
+        string from,
+        UpdateLayout one,
+        int clusters,
+        long seed,
+        string to,
+        BatchNormStatistics? statistics = null
+    )
     {
         ArgumentNullException.ThrowIfNull(one);
         ArgumentOutOfRangeException.ThrowIfLessThan(clusters, 2);
@@ -70,6 +78,9 @@ public static class ClusterStarts
                     changed[cluster]
                 );
         }
+        foreach (var tensor in statistics?.Means.Concat(statistics.Variances) ?? [])
+            WeightsFile.Copy(source, weights[tensor % weights.Length], target, made[tensor]);
+
         if (!differs)
             throw new InvalidDataException(
                 $"All initial weights are 0. The job needs nonzero weights to derive {clusters} different starting models (model.clusters). Start the job from a trained model version."

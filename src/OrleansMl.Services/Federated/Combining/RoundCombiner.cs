@@ -174,6 +174,7 @@ public static class RoundCombiner
                         Totals = input.Totals,
                     }
                 );
+                input.Statistics?.Average(input, offset, before.AsSpan(0, count), delta, weights);
                 _changes.Add((offset, Squares(offset, before.AsSpan(0, count), weights)));
                 files.Write(offset, weights, kept);
             }

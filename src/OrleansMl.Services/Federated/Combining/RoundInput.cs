@@ -33,4 +33,10 @@ public sealed record RoundInput
 
     /// <summary>An existing folder that gets the results.</summary>
     public required string Folder { get; init; }
+
+    /// <summary>The tensors that bypass the strategy's optimizer, or null if there are none.</summary>
+    public BatchNormStatistics? Statistics { get; init; }
+
+    /// <summary>Whether the devices or the server add privacy noise.</summary>
+    public bool IsNoisy { get; init; }
 }

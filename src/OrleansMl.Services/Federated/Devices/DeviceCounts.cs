@@ -22,4 +22,8 @@ internal sealed record DeviceCounts
     /// <summary>Bytes that devices sent.</summary>
     [Id(3)]
     public long BytesUp { get; init; }
+
+    /// <summary>Declined check-ins by the unmet requirement. Null from leaves, and from silos of release 0.3.0.</summary>
+    [Id(4)]
+    public IReadOnlyDictionary<string, int>? Declined { get; init; }
 }

@@ -40,6 +40,10 @@ internal sealed class RoundCounts(
         );
     }
 
+    /// <inheritdoc/>
+    public void Declined(string job, int round, string requirement) =>
+        Change(job, round, tally => Add(tally.Declined, requirement));
+
     /// <summary>Counts a refused update.</summary>
     /// <param name="job">The job.</param>
     /// <param name="round">The round for which it came.</param>
@@ -106,6 +110,7 @@ internal sealed class RoundCounts(
                         {
                             Steps = new Dictionary<string, int>(tally.Steps),
                             Refused = new Dictionary<string, int>(tally.Refused),
+                            Declined = new Dictionary<string, int>(tally.Declined),
                             BytesDown = tally.BytesDown,
                             BytesUp = tally.BytesUp,
                         }
@@ -123,6 +128,8 @@ internal sealed class RoundCounts(
         public Dictionary<string, int> Steps { get; } = [];
 
         public Dictionary<string, int> Refused { get; } = [];
+
+        public Dictionary<string, int> Declined { get; } = [];
 
         public long BytesDown { get; set; }
 

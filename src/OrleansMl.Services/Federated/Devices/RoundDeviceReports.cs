@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Globalization;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
@@ -11,6 +12,10 @@ internal sealed class RoundDeviceReports
 
     /// <summary>Refused updates by reason.</summary>
     public IReadOnlyDictionary<string, int> Refused => Sum(static counts => counts.Refused);
+
+    /// <summary>Declined check-ins by the unmet requirement, or null if there were none.</summary>
+    public IReadOnlyDictionary<string, int>? Declined =>
+        Sum(DeclinedOf) is { Count: > 0 } declined ? declined : null;
 
     /// <summary>Bytes that devices got.</summary>
     public long BytesDown => _from.Values.Sum(static counts => counts.BytesDown);
@@ -30,6 +35,7 @@ internal sealed class RoundDeviceReports
         {
             Steps = Most(before.Steps, counts.Steps),
             Refused = Most(before.Refused, counts.Refused),
+            Declined = Most(DeclinedOf(before), DeclinedOf(counts)),
             BytesDown = Math.Max(before.BytesDown, counts.BytesDown),
             BytesUp = Math.Max(before.BytesUp, counts.BytesUp),
         };
@@ -82,4 +88,7 @@ internal sealed class RoundDeviceReports
         one.Concat(other)
             .GroupBy(static count => count.Key)
             .ToDictionary(static same => same.Key, static same => same.Max(count => count.Value));
+
+    private static IReadOnlyDictionary<string, int> DeclinedOf(DeviceCounts counts) =>
+        counts.Declined ?? ReadOnlyDictionary<string, int>.Empty;
 }

@@ -2,6 +2,8 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Services.Federated.Combining;
 
 namespace OrleansMl.Services.Federated.Rounds;
 
@@ -37,4 +39,10 @@ internal sealed record CombineRound
 
     /// <summary>What came of the newest round that succeeded: only its model files are still to be made. Null: the round is combined.</summary>
     public CombinedRound? Made { get; init; }
+
+    /// <summary>The package whose model file gets the weights, or null if the start version's own file does.</summary>
+    public DevicePackage? Template { get; init; }
+
+    /// <summary>The running statistics among the shared tensors, or null if there are none.</summary>
+    public BatchNormStatistics? Statistics { get; init; }
 }

@@ -62,4 +62,8 @@ internal interface IFederatedRounds : IGrainWithStringKey
         bool mayRetry,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Returns what devices may download without a task, or null if the job does not exist.</summary>
+    [Alias("GetModel")]
+    Task<PublishedModel?> GetModelAsync(CancellationToken cancellationToken);
 }

@@ -138,6 +138,8 @@ internal sealed class RoundFinalizer(RoundFiles files, IUpdateLedger ledger, Rou
                 Totals = privacy is null ? totals : totals with { A = privacy.Denominator },
                 Shares = form.SeesClusters ? LeafTotals.Shares(ask.Leaves, form.Clusters) : [],
                 Folder = folder.Path,
+                Statistics = ask.Statistics,
+                IsNoisy = privacy is not null,
             };
             return await DedicatedThread.RunAsync(
                 () => Combine(input, form, privacy?.Noise(form.Layout.Elements), cancellationToken),

@@ -58,7 +58,7 @@ internal sealed class RoundModels(
         CancellationToken cancellationToken
     )
     {
-        var start = await models.FindAsync(ask.Start, cancellationToken);
+        var start = await models.FindAsync(ask.Start, ask.Template, cancellationToken);
         var own = weights;
         // Without what only the job's devices need.
         if (form.Strategy.Sums > 1 || form.Clusters > 1)
@@ -74,7 +74,14 @@ internal sealed class RoundModels(
             );
         }
         var model = folder.File($"model-{cluster}.onnx");
-        await models.WriteAsync(start, own, form.ModelLayout, model, cancellationToken);
+        own = await models.WriteAsync(
+            start,
+            ask.Template,
+            own,
+            form.ModelLayout,
+            model,
+            cancellationToken
+        );
         IReadOnlyList<Evaluation> scores =
             ask.Evaluate && ask.Spec.Evaluation is { Dataset: not null } central
                 ? [await evaluation.ScoreAsync(start, model, central, cancellationToken)]
@@ -99,7 +106,7 @@ internal sealed class RoundModels(
     {
         if (made.Count == 1 || made[0].Evaluations.Count == 0)
             return made[0];
-        var start = await models.FindAsync(ask.Start, cancellationToken);
+        var start = await models.FindAsync(ask.Start, ask.Template, cancellationToken);
         var losses = await evaluation.FindLossesAsync(
             start,
             [.. made.Select(static model => model.Evaluations[0])],

@@ -10,6 +10,7 @@ namespace OrleansMl.Services.Federated.Rounds;
 internal sealed partial class RoundWork(
     IGrainFactory grains,
     ModelPreparation preparation,
+    TrainingGraphs graphs,
     RoundFinalizer ending,
     ILogger<RoundWork> logger
 ) : IRoundWork, IDisposable
@@ -24,8 +25,18 @@ internal sealed partial class RoundWork(
             0,
             async (job, cancellationToken) =>
             {
-                var model = await preparation.PrepareAsync(ask, cancellationToken);
-                await job.PreparedAsync(model, cancellationToken);
+                try
+                {
+                    var model = await preparation.PrepareAsync(ask, cancellationToken);
+                    await job.PreparedAsync(model, cancellationToken);
+                }
+                catch (OperationCanceledException)
+                    when (cancellationToken.IsCancellationRequested && !Volatile.Read(ref _stopped))
+                {
+                    // The job was cancelled. If only this silo stops, the task continues for the job's next activation.
+                    await graphs.CancelAsync(ask.Spec);
+                    throw;
+                }
             }
         );
 

@@ -113,13 +113,7 @@ internal sealed class CohortDraws(IDeviceRegistry devices, IProjects projects)
     ) =>
         [
             .. (await devices.ListLabelSetsAsync(cancellationToken))
-                .Where(set =>
-                    DeviceProjects.Of(set.Labels) == project
-                    && spec.Labels.All(wanted =>
-                        set.Labels.TryGetValue(wanted.Key, out var value)
-                        && wanted.Value.Contains(value)
-                    )
-                )
+                .Where(set => DeviceProjects.IsEligible(set.Labels, project, spec))
                 .Select(set => set.Id),
         ];
 }

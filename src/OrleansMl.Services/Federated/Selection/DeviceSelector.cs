@@ -16,7 +16,7 @@ public sealed class DeviceSelector : IOfferSink
     private const string NoRound = "No job has an open round.";
     private const string NoSuchRound = "The job has no open round.";
     private const string NotEligible =
-        "This device is not eligible for any open round. It may lack the required labels or capabilities, or it may not have been sampled. It may also have taken part in another round too recently.";
+        "This device is not eligible for any open round. It may lack the required labels, or it may not have been sampled. It may also have taken part in another round too recently.";
     private const string Finished = "The device has already taken part in the open round.";
     private const string Full = "The open round has enough devices.";
 
@@ -93,6 +93,7 @@ public sealed class DeviceSelector : IOfferSink
     {
         var book = Book;
         OpenRound? best = null;
+        UnmetRequirement? unmet = null;
         var isEligible = false;
         var isFinished = false;
         var isOffered = false;
@@ -107,6 +108,11 @@ public sealed class DeviceSelector : IOfferSink
             best ??= round;
             if (!round.IsEligible(request))
                 continue;
+            if (UnmetRequirement.Find(round, request) is { } lacking)
+            {
+                unmet ??= lacking;
+                continue;
+            }
             if (round.FindAcceptedUpdate(request.Device.Number) is not null)
             {
                 isFinished = true;
@@ -121,6 +127,8 @@ public sealed class DeviceSelector : IOfferSink
 
         if (!isOffered)
             return RetryWhenIdle(book, request.Job);
+        if (!isEligible && !isFinished && unmet is not null)
+            return RetryAtNextRound(best!, unmet.Message) with { Unmet = unmet };
         if (!isEligible)
             return RetryAtNextRound(best!, isFinished ? Finished : NotEligible);
 
@@ -142,7 +150,8 @@ public sealed class DeviceSelector : IOfferSink
     )
     {
         var answer = CheckIn(request);
-        return answer.IsAccepted || timeout <= TimeSpan.Zero
+        var isDeclined = answer.Unmet is not null && request.Job is not null;
+        return answer.IsAccepted || isDeclined || timeout <= TimeSpan.Zero
             ? new(answer)
             : new(_waiting.WaitAsync(request, timeout, cancellationToken));
     }

@@ -19,11 +19,13 @@ namespace OrleansMl.Services.Federated.Starting;
 /// <param name="runs">Checks the run that makes the first weights.</param>
 /// <param name="projects">Determines which resources a job may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
+/// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
     RunSubmission runs,
     IProjects projects,
-    ProjectStorage storage
+    ProjectStorage storage,
+    IStartCheck? startCheck = null
 )
 {
     /// <summary>Submits a job. One of the same name and definition is the same job, whatever its aliases point at since.</summary>
@@ -105,6 +107,9 @@ public sealed class FederatedSubmission(
         var spec = document.Resolve(start, dataset, by);
         foreach (var model in ClusterNames.Of(spec.Model))
             require(model);
+
+        if (known is null && startCheck is not null)
+            await startCheck.CheckAsync(spec, cancellationToken);
         return spec;
     }
 

@@ -2,19 +2,21 @@ using System.IO.Enumeration;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Rounds.Strategies;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Federated.Combining;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Training;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 using OrleansMl.Updates.Secure;
@@ -25,7 +27,8 @@ namespace OrleansMl.Services.Federated.Starting;
 internal sealed class ModelPreparation(
     RoundFiles files,
     StartModel models,
-    TrainingStarts starts,
+    StartCheck check,
+    TrainingGraphs graphs,
     RoundEvaluation evaluation,
     IProjects projects,
     IOptions<DeviceOptions> devices
@@ -48,93 +51,156 @@ internal sealed class ModelPreparation(
         var id =
             spec.Model.Start
             ?? throw new InvalidInputException($"Job '{ask.Job}' has no initial model version.");
-        var version = await models.FindAsync(id, cancellationToken);
-        if (version.Signature.Inputs.FirstOrDefault(input => input.Preprocessed) is { } raw)
-            throw new InvalidInputException(
-                $"The input '{raw.Name}' of {id} needs an image decoder or a pretrained encoder, which devices do not run. Start from a model whose inputs are numbers, vectors or pixels."
-            );
-        if (spec.Evaluation is { Dataset: not null } central)
+        var version = await models.FindAsync(id, template: null, cancellationToken);
+        var (plan, requiresGraph) = await check.InspectAsync(spec, version, cancellationToken);
+        if (!requiresGraph && spec.Evaluation is { Dataset: not null } central)
             await evaluation.CheckAsync(version, central, cancellationToken);
-        using var weights = await files.AcquireAsync(version.Weights!.Value, cancellationToken);
-        var plan = await starts.FindPlanAsync(version, cancellationToken);
-        if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
-            throw new InvalidInputException(
-                $"{id} outputs a representation (an embedding). Embedding models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
-            );
-        if (plan?.Graph is not null)
-            throw new InvalidInputException(
-                $"{id} was fine-tuned from an imported ONNX graph, which devices cannot train. Start from a network that a training configuration describes."
-            );
-        if (HasTrainingRows(weights.Path))
-            throw new InvalidInputException(
-                $"{id} is or contains a kernel model. Kernel models are not sent to devices, because their weights contain training rows. Start from a neural network or a linear model."
-            );
+
+        // A resumed job keeps its graph, which devices have cached. Only its layout was released when it ended.
+        if (ask.Previous is { Package: not null } previous)
+            return previous with
+            {
+                Layout = await StoreLayoutAsync(previous.Model, cancellationToken),
+            };
+
+        var (package, notes) = await graphs.BuildAsync(spec, requiresGraph, cancellationToken);
+
+        // A job that gets its graph only when it is resumed has been training the version's own weights file.
+        var initial =
+            package is not null && ask.Previous is null ? package.Weights : version.Weights!.Value;
+        using var weights = await files.AcquireAsync(initial, cancellationToken);
+        var unmatched = FindUnmatchedPattern(weights.Path, spec.Model.Personal);
+        if (unmatched is not null && requiresGraph)
+            throw new InvalidInputException(unmatched);
+
         var model = new DevicePlanModel
         {
             Tensors = ReadTensors(id, weights.Path, spec.Model.Personal),
-            Network = plan is null ? null : DenseNetworks.TryOf(plan),
+            Network = plan is null || requiresGraph ? null : DenseNetworks.TryOf(plan),
         };
         var one = RoundForm.LayoutOf(model);
-        await models.CheckAsync(version, weights.Path, one, cancellationToken);
         var layout = ClusterTensors.Repeat(one, spec.Model.Clusters);
         model = model with { Tensors = [.. layout.Tensors.Select(Describe)] };
-        if (spec.Secure is not null)
-            SharedNoise.CheckRing(spec, layout.Elements);
-        var sets = ServerStrategies.Create(spec.Strategy, spec.Work).Sums;
-        CheckSize(spec, layout, sets);
-        var (first, bytes) = (version.Weights.Value, new FileInfo(weights.Path).Length);
-        if (sets > 1 || spec.Model.Clusters > 1)
-        {
-            using var folder = new RoundFolder();
-            var path = folder.File("base.safetensors");
-            await DedicatedThread.RunAsync(
-                () =>
-                {
-                    if (sets > 1)
-                        AddControl(weights.Path, one, path);
-                    else
-                        ClusterStarts.Write(
-                            weights.Path,
-                            one,
-                            spec.Model.Clusters,
-                            spec.Seed,
-                            path
-                        );
-                    return true;
-                },
-                cancellationToken
-            );
-            var stored = await files.PutAsync(path, cancellationToken);
-            (first, bytes) = (stored.Id, stored.Bytes);
-        }
-        await using var json = new MemoryStream();
-        await JsonSerializer.SerializeAsync(
-            json,
-            model.Tensors,
-            ContractsJson.Options,
-            cancellationToken
-        );
+        CheckSize(spec, layout);
+        if (requiresGraph)
+            await TryOutAsync(spec, package!, weights.Path, one, cancellationToken);
+        else
+            await models.CheckAsync(version, weights.Path, one, cancellationToken);
+
+        var areFrozen = package is not null && StatisticsRules.Apply(spec).FreezeStatistics is true;
+        var statistics = BatchNormStatistics.Find(one, spec.Model.Clusters, package, areFrozen);
+        var extended = await ExtendAsync(spec, weights.Path, one, statistics, cancellationToken);
         return new PreparedModel
         {
             Start = id,
-            Base = first,
-            BaseBytes = bytes,
-            Layout = (await files.PutAsync(json, cancellationToken)).Id,
+            Base = extended?.Id ?? initial,
+            BaseBytes = extended?.Bytes ?? new FileInfo(weights.Path).Length,
+            Layout = await StoreLayoutAsync(model, cancellationToken),
             Model = model,
             Elements = layout.Elements,
+            Package = package,
+            RequiresGraph = requiresGraph,
+            Statistics = statistics,
+            Notes = unmatched is null ? notes : [.. notes, unmatched],
         };
     }
+
+    /// <summary>Writes and evaluates the initial model, so that a missing column or class fails the job before any device trains.</summary>
+    private async Task TryOutAsync(
+        FederatedSpec spec,
+        DevicePackage template,
+        string weights,
+        UpdateLayout layout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var folder = new RoundFolder();
+        var model = folder.File("model.onnx");
+        var version = await models.FindAsync(spec.Model.Start!.Value, template, cancellationToken);
+        await models.WriteAsync(version, template, weights, layout, model, cancellationToken);
+        if (spec.Evaluation is { Dataset: not null } central)
+            await evaluation.ScoreAsync(version, model, central, cancellationToken);
+    }
+
+    /// <summary>Stores the weights with SCAFFOLD's control variates or the other clusters' models. Returns null if the job has neither.</summary>
+    private async Task<ArtifactInfo?> ExtendAsync(
+        FederatedSpec spec,
+        string weights,
+        UpdateLayout one,
+        BatchNormStatistics? statistics,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasControl = CountSets(spec) > 1;
+        if (!hasControl && spec.Model.Clusters == 1)
+            return null;
+
+        using var folder = new RoundFolder();
+        var path = folder.File("base.safetensors");
+        await DedicatedThread.RunAsync(
+            () =>
+            {
+                if (hasControl)
+                    AddControl(weights, one, path);
+                else
+                    ClusterStarts.Write(
+                        weights,
+                        one,
+                        spec.Model.Clusters,
+                        spec.Seed,
+                        path,
+                        statistics
+                    );
+                return true;
+            },
+            cancellationToken
+        );
+        return await files.PutAsync(path, cancellationToken);
+    }
+
+    private async Task<ArtifactId> StoreLayoutAsync(
+        DevicePlanModel model,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var json = new MemoryStream(
+            JsonSerializer.SerializeToUtf8Bytes(model.Tensors, ContractsJson.Options)
+        );
+        return (await files.PutAsync(json, cancellationToken)).Id;
+    }
+
+    /// <summary>Describes a pattern that keeps nothing on the devices, or returns null if every pattern matches a tensor.</summary>
+    private static string? FindUnmatchedPattern(string weights, IReadOnlyList<string> personal)
+    {
+        using var source = SafetensorsSource.Open(weights);
+        var names = source.Header.Entries.Select(static entry => entry.Name).ToList();
+        var unmatched = personal.FirstOrDefault(pattern =>
+            !names.Exists(name => Matches(pattern, name))
+        );
+        return unmatched is null
+            ? null
+            : $"model.personal: '{unmatched}' matches none of the {names.Count:N0} trained tensors, which have names such as {string.Join(", ", names.Take(3).Union(names.TakeLast(3)))}.";
+    }
+
+    private static bool Matches(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+
+    private static int CountSets(FederatedSpec spec) =>
+        ServerStrategies.Create(spec.Strategy, spec.Work).Sums;
 
     private static DeviceTensor Describe(ParameterSpec tensor) =>
         new() { Name = tensor.Name, Shape = tensor.Shape };
 
     /// <summary>Refuses a job whose updates no gateway would take.</summary>
-    private void CheckSize(FederatedSpec spec, UpdateLayout layout, int sets)
+    private void CheckSize(FederatedSpec spec, UpdateLayout layout)
     {
+        if (spec.Secure is not null)
+            SharedNoise.CheckRing(spec, layout.Elements);
+
         var codec = UpdateCodecs.Create(
             new DeviceEncoding { Encoding = spec.Update.Encoding, Share = spec.Update.Share }
         );
-        var bytes = sets * codec.Describe(layout).Sum(static array => array.Bytes);
+        var bytes = CountSets(spec) * codec.Describe(layout).Sum(static array => array.Bytes);
         if (bytes > devices.Value.MaxUpdateBytes)
             throw new InvalidInputException(
                 $"An update for '{spec.Name}' would be {bytes:N0} bytes, but gateways accept at most {devices.Value.MaxUpdateBytes:N0} ({DeviceOptions.Section}:{nameof(DeviceOptions.MaxUpdateBytes)}). Set 'update.encoding' to a more compact encoding"
@@ -157,9 +223,7 @@ internal sealed class ModelPreparation(
             .Header.Entries.Where(entry =>
                 entry.Type == SafetensorsType.F32
                 && !entry.Name.StartsWith(ParameterNames.OptimizerPrefix, StringComparison.Ordinal)
-                && !personal.Any(pattern =>
-                    FileSystemName.MatchesSimpleExpression(pattern, entry.Name, ignoreCase: false)
-                )
+                && !personal.Any(pattern => Matches(pattern, entry.Name))
             )
             .Select(static entry => new DeviceTensor { Name = entry.Name, Shape = entry.Shape })
             .ToList();
@@ -168,15 +232,6 @@ internal sealed class ModelPreparation(
             : throw new InvalidInputException(
                 $"All {source.Header.Entries.Count} tensors of {id} are marked as personal (kept on each device), so devices would have nothing to share. Remove some of these entries from 'personal': {string.Join(", ", personal)}."
             );
-    }
-
-    /// <summary>Reads the weights rather than the plan, because an ensemble has no plan but may have a kernel model as a member.</summary>
-    private static bool HasTrainingRows(string weights)
-    {
-        using var source = SafetensorsSource.Open(weights);
-        return source.Header.Entries.Any(entry =>
-            entry.Name.EndsWith($".{ParameterNames.Centers}", StringComparison.Ordinal)
-        );
     }
 
     /// <summary>The first weights with SCAFFOLD's control beside them, all 0.</summary>

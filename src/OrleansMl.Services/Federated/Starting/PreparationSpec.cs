@@ -10,4 +10,7 @@ internal sealed record PreparationSpec
 
     /// <summary>Its ask; <see cref="FederatedModel.Start"/> is given.</summary>
     public required FederatedSpec Spec { get; init; }
+
+    /// <summary>The result of the first preparation, if the job is being resumed.</summary>
+    public PreparedModel? Previous { get; init; }
 }

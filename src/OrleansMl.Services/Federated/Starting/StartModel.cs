@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving;
+using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Codecs;
@@ -12,11 +14,12 @@ namespace OrleansMl.Services.Federated.Starting;
 /// <summary>The version that a job began with: later weights are written into a copy of its model file, which keeps all else.</summary>
 internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInferenceEngine engine)
 {
-    /// <summary>The version's record.</summary>
+    /// <summary>Returns the version's record, with the files and signature of the template if there is one.</summary>
     /// <exception cref="NotFoundException">No such version.</exception>
-    /// <exception cref="InvalidInputException">It has no weights of its own.</exception>
+    /// <exception cref="InvalidInputException">It is a pipeline.</exception>
     public async Task<ModelVersionSnapshot> FindAsync(
         ModelVersionId id,
+        DevicePackage? template,
         CancellationToken cancellationToken
     )
     {
@@ -25,15 +28,18 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
                 .GetGrain<IModelGrain>(id.Name)
                 .GetVersionAsync(id.Version, cancellationToken)
             ?? throw new NotFoundException($"Model version {id} was not found.");
-        return version switch
-        {
-            { Pipeline: not null } => throw new InvalidInputException(
+        if (version.Pipeline is not null)
+            throw new InvalidInputException(
                 $"{id} is a pipeline and has no weights. Start from one of its models."
-            ),
-            { Weights: null } => throw new InvalidInputException(
-                $"{id} was imported without weights. Start from a version trained in this cluster."
-            ),
-            _ => version,
+            );
+
+        if (template is null)
+            return version;
+        return version with
+        {
+            Onnx = template.Onnx,
+            Weights = template.AllWeights,
+            Signature = template.Signature,
         };
     }
 
@@ -70,13 +76,16 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
 
     /// <summary>Writes a model file with other weights and runs it once in the engine that will serve it.</summary>
     /// <param name="version">The job's start.</param>
+    /// <param name="template">The package that the version was found with, if any.</param>
     /// <param name="weights">The file with the weights.</param>
     /// <param name="layout">What is replaced.</param>
     /// <param name="to">The file to write.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The path of the weights file to register with the model file.</returns>
     /// <exception cref="InvalidInputException">The engine refuses the file.</exception>
-    public async Task WriteAsync(
+    public async Task<string> WriteAsync(
         ModelVersionSnapshot version,
+        DevicePackage? template,
         string weights,
         UpdateLayout layout,
         string to,
@@ -84,12 +93,20 @@ internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInfere
     )
     {
         using var model = await files.AcquireAsync(version.Onnx, cancellationToken);
-        await DedicatedThread.RunAsync(
+        using var initial = template is null
+            ? null
+            : await files.AcquireAsync(template.AllWeights, cancellationToken);
+        var registered = initial is null ? weights : Path.ChangeExtension(to, "safetensors");
+
+        return await DedicatedThread.RunAsync(
             () =>
             {
-                OnnxWeights.Write(model.Path, weights, layout.Tensors, to);
+                if (initial is null)
+                    OnnxWeights.Write(model.Path, weights, layout.Tensors, to);
+                else
+                    VersionFiles.Write(model.Path, initial.Path, weights, to, registered);
                 engine.Load(to, version.Signature).Dispose();
-                return true;
+                return registered;
             },
             cancellationToken
         );

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Packaging;
 
 namespace OrleansMl.Services.Federated.Updates;
 
@@ -28,4 +29,8 @@ internal sealed record RoundBrief
     /// <summary>The median norm of the last round's updates; 0: not known.</summary>
     [Id(4)]
     public double MedianNorm { get; init; }
+
+    /// <summary>The package whose model file gets the weights, or null if the start version's own file does.</summary>
+    [Id(10)]
+    public DevicePackage? Template { get; init; }
 }

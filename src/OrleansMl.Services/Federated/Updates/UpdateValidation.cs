@@ -74,9 +74,20 @@ internal sealed class UpdateValidation(
     )
     {
         var spec = form.Brief.Spec;
-        var start = await models.FindAsync(spec.Model.Start!.Value, cancellationToken);
+        var start = await models.FindAsync(
+            spec.Model.Start!.Value,
+            form.Brief.Template,
+            cancellationToken
+        );
         var model = folder.File("model.onnx");
-        await models.WriteAsync(start, weights, form.Layout, model, cancellationToken);
+        await models.WriteAsync(
+            start,
+            form.Brief.Template,
+            weights,
+            form.Layout,
+            model,
+            cancellationToken
+        );
         return await evaluation.FindLossAsync(start, model, spec.Evaluation!, cancellationToken);
     }
 

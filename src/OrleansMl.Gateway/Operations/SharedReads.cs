@@ -1,9 +1,9 @@
-namespace OrleansMl.Gateway.History;
+namespace OrleansMl.Gateway.Operations;
 
 /// <summary>Shares a read among all callers who ask for the same key while it runs or is fresh. Thread-safe.</summary>
 /// <param name="time">The clock.</param>
 /// <param name="isFresh">Checks whether a value of some age can still be used.</param>
-internal sealed class HistoryCache<TKey, TValue>(
+internal sealed class SharedReads<TKey, TValue>(
     TimeProvider time,
     Func<TValue, TimeSpan, bool> isFresh
 )

@@ -1,0 +1,59 @@
+namespace OrleansMl.Core.Federated.Selection;
+
+/// <summary>Something that a round needs and a device lacks.</summary>
+/// <param name="Round">The round.</param>
+/// <param name="Name">The name under which it is counted. It comes from the plan, so devices cannot add names.</param>
+/// <param name="Message">The explanation for the device.</param>
+public sealed record UnmetRequirement(RoundPlan Round, string Name, string Message)
+{
+    /// <summary>Returns the first requirement that the device does not meet, or null.</summary>
+    internal static UnmetRequirement? Find(OpenRound round, in DeviceRequest request)
+    {
+        var plan = round.Plan;
+        var lacking = round.Needs & ~request.Capabilities;
+        if (lacking != DeviceCapabilities.None)
+        {
+            var names = CapabilityNames.Of(lacking);
+            return new(
+                plan,
+                $"capability {names[0]}",
+                $"Job '{plan.Job}' needs capabilities that this device lacks: {string.Join(", ", names)}."
+            );
+        }
+
+        // The graph's requirements do not apply to a device that trains with its own code.
+        if (
+            plan.Plan.Model.Graph is not { } graph
+            || !request.Capabilities.HasFlag(DeviceCapabilities.Graph)
+        )
+            return null;
+
+        if (request.MemoryBytes < graph.MemoryBytes)
+            return new(
+                plan,
+                "memory",
+                $"Job '{plan.Job}' needs about {graph.MemoryBytes:N0} bytes of memory, but this device allows {request.MemoryBytes:N0}."
+            );
+
+        return request.Operators is { } operators
+            ? FindOperator(plan, graph.Operators, operators)
+            : null;
+    }
+
+    private static UnmetRequirement? FindOperator(
+        RoundPlan plan,
+        IReadOnlyList<string> needed,
+        IReadOnlySet<string> available
+    )
+    {
+        var missing = needed.Where(name => !available.Contains(name)).ToList();
+        if (missing.Count == 0)
+            return null;
+
+        return new(
+            plan,
+            $"operator {missing[0]}",
+            $"Job '{plan.Job}' needs ONNX operators that this device lacks: {string.Join(", ", missing)}."
+        );
+    }
+}

@@ -1,0 +1,71 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Rounds;
+using OrleansMl.Services.Federated.Devices;
+
+namespace OrleansMl.Grains.Federated.Jobs;
+
+/// <summary>Describes a job's model to devices and operators, and decides which of its files to keep.</summary>
+internal static class JobModels
+{
+    /// <summary>Returns what devices may download, or null if the job does not exist.</summary>
+    public static PublishedModel? Publish(FederatedJobState state)
+    {
+        if (state.Spec is not { } spec)
+            return null;
+
+        var published = new PublishedModel
+        {
+            Cohort = spec.Cohort,
+            Ended = RoundTransitions.IsEnded(state.Phase),
+        };
+        if (state.Start is not { } start)
+            return published;
+
+        return published with
+        {
+            Current = new CurrentModel
+            {
+                Job = spec.Name,
+                Round = state.LastRound?.Round ?? 0,
+                Ended = published.Ended,
+                Model = start.Describe(spec.Work),
+                Clusters = spec.Model.Clusters,
+                Weights = new DeviceFile { Sha256 = state.Bases[^1], Bytes = start.BaseBytes },
+            },
+            Files = [.. start.DeviceFiles(), .. state.Bases],
+        };
+    }
+
+    /// <summary>Returns the notes about the model under the job's current settings, or null if there are none.</summary>
+    public static IReadOnlyList<string>? Notes(FederatedJobState state)
+    {
+        List<string> notes = [.. state.Start?.Notes ?? []];
+        if (
+            state.Start?.Statistics is { AreFrozen: false }
+            && StatisticsRules.FindDistortion(RoundDecisions.Coming(state)) is { } distortion
+        )
+            notes.Add(
+                $"The running statistics of batch normalization may become inaccurate, because {distortion}. To freeze them, submit a job with 'model.freeze_statistics: true'."
+            );
+        return notes.Count > 0 ? notes : null;
+    }
+
+    /// <summary>Returns the artifacts to release. Devices can still download the model of a job that has ended.</summary>
+    public static IReadOnlyList<ArtifactId> FindUnneeded(FederatedJobState state)
+    {
+        if (state.Start is not { } start)
+            return state.Dropped;
+
+        // Any other job may still register a version or be resumed.
+        if (state.Phase is FederatedJobPhase.Succeeded)
+            return
+            [
+                .. state
+                    .Dropped.Union(start.PackageFiles())
+                    .Except([.. start.DeviceFiles(), .. state.Bases]),
+            ];
+        return [.. state.Dropped.Except(start.PackageFiles())];
+    }
+}
