@@ -137,6 +137,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     new("up", UpCommand.Build),
                     new("down", DownCommand.Build),
                     new("status", StatusCommand.Build),
+                    new("storage", StorageCommand.Build),
                     new("doctor", DoctorCommand.Build),
                     new("upgrade", UpgradeCommand.Build),
                 ]

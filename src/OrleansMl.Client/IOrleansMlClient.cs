@@ -6,6 +6,7 @@ using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
 using OrleansMl.Client.Labeling;
+using OrleansMl.Client.Maintenance;
 using OrleansMl.Client.Models;
 using OrleansMl.Client.Reports;
 using OrleansMl.Client.Serving;
@@ -61,6 +62,10 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Tokens"/>
     ITokensClient Tokens { get; }
+
+    /// <inheritdoc cref="OrleansMlClient.Storage"/>
+    IStorageClient Storage =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Storage)}.");
 
     /// <inheritdoc cref="OrleansMlClient.Jobs"/>
     IJobsClient Jobs { get; }

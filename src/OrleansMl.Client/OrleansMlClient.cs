@@ -7,6 +7,7 @@ using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Flows;
 using OrleansMl.Client.Labeling;
+using OrleansMl.Client.Maintenance;
 using OrleansMl.Client.Models;
 using OrleansMl.Client.Reports;
 using OrleansMl.Client.Serving;
@@ -67,6 +68,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Keys = new KeysClient(_transport);
         Projects = new ProjectsClient(_transport);
         Tokens = new TokensClient(_transport);
+        Storage = new StorageClient(_transport);
         Pipelines = new PipelinesClient(_transport);
         Repository = new RepositoryClient(_transport);
         Jobs = new JobsClient(_transport);
@@ -116,6 +118,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>The client that issues access tokens, which authenticate an Orleans client's grain calls.</summary>
     public TokensClient Tokens { get; }
+
+    /// <summary>The client that reports storage usage, collects garbage and compacts the database.</summary>
+    public StorageClient Storage { get; }
 
     /// <summary>The client for long-running inference jobs, which score whole datasets or process slow requests in the background.</summary>
     public JobsClient Jobs { get; }
@@ -272,6 +277,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IProjectsClient IOrleansMlClient.Projects => Projects;
 
     ITokensClient IOrleansMlClient.Tokens => Tokens;
+
+    IStorageClient IOrleansMlClient.Storage => Storage;
 
     IJobsClient IOrleansMlClient.Jobs => Jobs;
 

@@ -14,6 +14,7 @@ using OrleansMl.Gateway.History;
 using OrleansMl.Gateway.Labeling;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Lineage;
+using OrleansMl.Gateway.Maintenance;
 using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
@@ -82,6 +83,7 @@ public static class GatewayEndpoints
         KeyEndpoints.Map(app);
         ProjectEndpoints.Map(app);
         LimitEndpoints.Map(app);
+        StorageEndpoints.Map(app);
         ClusterTokenEndpoints.Map(app);
         AuditEndpoints.Map(app);
 
@@ -111,6 +113,7 @@ public static class GatewayEndpoints
         app.UseMiddleware<ErrorMiddleware>();
         app.UseMiddleware<AccessMiddleware>();
         app.UseMiddleware<LimitMiddleware>();
+        app.UseMiddleware<WriteScopeMiddleware>();
         return app;
     }
 

@@ -39,6 +39,7 @@ using OrleansMl.Services.Features.Inputs;
 using OrleansMl.Services.Federated.Starting;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Maintenance;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Reports;
@@ -97,6 +98,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<Derivations>();
         services.TryAddSingleton<WorkResultCache>();
         services.AddProjectIsolation();
+        services.AddStorageMaintenance();
         services.TryAddSingleton<DataValidation>();
         services.TryAddSingleton<DatasetRevisions>();
         services.TryAddSingleton<ImportProtection>();

@@ -23,6 +23,7 @@ using OrleansMl.Storage.Events;
 using OrleansMl.Storage.Features;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.History;
+using OrleansMl.Storage.Maintenance;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Registry;
 using OrleansMl.Storage.Serving;
@@ -85,9 +86,24 @@ public static class StorageServiceCollectionExtensions
         services.AddSingleton<IRowExpressions, SqliteRowExpressions>();
         services.AddSingleton<ContractsGrainStorageSerializer>();
         services.AddEvents();
+        services.AddMaintenance(options.Database.Provider);
         services.AddTracking(options.Tracking);
         services.AddFederated(options.Federated);
         return services.AddArtifacts(options.Artifacts, options.Database.Provider);
+    }
+
+    private static void AddMaintenance(this IServiceCollection services, DatabaseProvider database)
+    {
+        services.AddSingleton<PendingArtifacts>();
+        services.AddSingleton<IImmediateCollector, ImmediateCollector>();
+        if (database == DatabaseProvider.Sqlite)
+        {
+            services.AddSingleton<IDatabaseMaintenance, SqliteMaintenance>();
+            return;
+        }
+
+        services.AddSingleton<IDatabaseMaintenance, PostgreSqlMaintenance>();
+        services.AddSingleton<ISharedAdmissions, PostgreSqlAdmissions>();
     }
 
     private static void AddEvents(this IServiceCollection services)
@@ -162,6 +178,7 @@ public static class StorageServiceCollectionExtensions
         )
         {
             IsIsolated = isIsolated,
+            Pending = provider.GetRequiredService<PendingArtifacts>(),
         });
         services.AddSingleton(provider => CreateStore(provider, options));
         services.AddSingleton(provider =>

@@ -76,6 +76,7 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Keys);
         AddPart(client => client.Projects);
         AddPart(client => client.Tokens);
+        AddPart(client => client.Storage);
         AddPart(client => client.Jobs);
         AddPart(client => client.Flows);
         AddPart(client => client.Schedules);

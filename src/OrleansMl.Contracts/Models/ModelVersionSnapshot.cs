@@ -72,4 +72,12 @@ public sealed record ModelVersionSnapshot
     /// <summary>The warnings from the leakage and sanity checks during training. Null if the checks did not run, as for imported and federated versions.</summary>
     [Id(13)]
     public IReadOnlyList<Training.TrainingWarning>? Warnings { get; init; }
+
+    /// <summary>Returns the files that belong to the version.</summary>
+    public IReadOnlyList<Artifacts.ArtifactId> GetFiles() =>
+        [
+            .. new[] { Onnx, Weights, Golden, Lineage.Original }
+                .OfType<Artifacts.ArtifactId>()
+                .Distinct(),
+        ];
 }

@@ -42,4 +42,16 @@ public interface IArtifactReferences
         ArtifactId artifact,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Reads the references of owners that start with a prefix, which must not include a dataset's version number.</summary>
+    Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+        string ownerPrefix,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Reads all references to some artifacts.</summary>
+    Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+        IReadOnlyCollection<ArtifactId> artifacts,
+        CancellationToken cancellationToken
+    );
 }

@@ -11,8 +11,8 @@ namespace OrleansMl.Engines.Torch.Training;
 /// </summary>
 internal sealed class PerVersionScores
 {
-    /// <summary>Versions that have scores of their own; older ones are scored together.</summary>
-    private const int MostParts = 100;
+    /// <summary>The maximum number of separate scores. Older versions are scored together, because every run and model version stores the scores.</summary>
+    private const int MostParts = 10;
 
     private readonly List<(int From, int Until, ModelMetrics Metrics)> _parts = [];
 

@@ -78,6 +78,7 @@ internal static class CodeEndpoints
         )
             size = Pack(name, body.Span, maxBytes, archive);
 
+        ArtifactWriteScope.Suppress();
         archive.Position = 0;
         var stored = await store.PutAsync(archive, context.RequestAborted);
         return JsonResults.Of(

@@ -88,10 +88,11 @@ internal sealed partial class DatasetGrain(
             )
             .ToList();
         // Blocking and unblocking rows must work even if the quota is used up.
-        if (commit.Revision is null)
-            await quota.RequireSpaceForAsync(Name, artifacts, cancellationToken);
-
-        await references.AddAsync($"dataset/{manifest.Id}", artifacts, cancellationToken);
+        await (
+            commit.Revision is null
+                ? quota.AdmitVersionAsync(Name, artifacts, ReferenceAsync, cancellationToken)
+                : ReferenceAsync()
+        );
 
         var pending = new PendingCommit
         {
@@ -107,6 +108,9 @@ internal sealed partial class DatasetGrain(
         await _state.CommitAsync(state with { Pending = pending });
         await CompletePendingAsync(cancellationToken);
         return Conceal(manifest);
+
+        Task ReferenceAsync() =>
+            references.AddAsync($"dataset/{manifest.Id}", artifacts, cancellationToken);
     }
 
     public async Task<DatasetSnapshot?> GetAsync(CancellationToken cancellationToken)

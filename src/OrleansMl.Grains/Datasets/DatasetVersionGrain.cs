@@ -13,15 +13,20 @@ internal sealed class DatasetVersionGrain(
     [PersistentState("dataset-version", GrainStorageNames.Default)]
         IPersistentState<DatasetVersionState> storage,
     Derivations derivations,
+    IClusterUpgrade upgrade,
     IGrainContext context,
     ILogger<DatasetVersionGrain> logger
 ) : Grain, IDatasetVersionGrain
 {
+    // Sharing costs an extra write, which a short list is not worth.
+    private const int MaxInlineShards = 8;
+
     private readonly DurableState<DatasetVersionState> _state = new(storage, context, logger);
+    private DatasetManifest? _complete;
 
     public async Task CreateAsync(DatasetManifest manifest, CancellationToken cancellationToken)
     {
-        if (_state.Current.Manifest is { } existing)
+        if (await GetAsync(cancellationToken) is { } existing)
         {
             if (
                 existing.CreatedAt != manifest.CreatedAt
@@ -37,15 +42,82 @@ internal sealed class DatasetVersionGrain(
 
         // Record lineage first: the caller retries until the manifest is stored, so lineage is never missed.
         await derivations.RecordAsync(LineageNodeIds.Describe(manifest), cancellationToken);
-        await _state.CommitAsync(new DatasetVersionState { Manifest = manifest });
+        await StoreAsync(manifest, cancellationToken);
     }
 
-    public Task<DatasetManifest?> GetAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(_state.Current.Manifest);
+    public async Task<DatasetManifest?> GetAsync(CancellationToken cancellationToken)
+    {
+        if (_state.Current is not { SharesFiles: true, Manifest: { } stored })
+            return _state.Current.Manifest;
+
+        // The files are missing only if a deletion was interrupted.
+        if (
+            _complete is null
+            && await FilesOf(stored).GetAsync(stored.Id.Version, cancellationToken) is { } files
+        )
+            _complete = stored with
+            {
+                Shards = files.Shards,
+                ImagePacks = stored.ImagePacks is null ? null : files.Packs,
+            };
+        return _complete;
+    }
 
     public async Task DeleteAsync(CancellationToken cancellationToken)
     {
+        _complete = null;
+        if (
+            _state.Current.Manifest is { } stored
+            && (_state.Current.SharesFiles || await MayShareAsync(stored, cancellationToken))
+        )
+            await FilesOf(stored).RemoveAsync(stored.Id.Version, cancellationToken);
         if (_state.Exists)
             await _state.ClearAsync();
     }
+
+    /// <summary>Stores or replaces the manifest.</summary>
+    private async Task StoreAsync(DatasetManifest manifest, CancellationToken cancellationToken)
+    {
+        var next = new DatasetVersionState { Manifest = manifest };
+        _complete = null;
+
+        // A crash must not leave the old manifest with the new files.
+        if (_state.Current.SharesFiles)
+        {
+            await _state.CommitAsync(next);
+            await FilesOf(manifest).RemoveAsync(manifest.Id.Version, cancellationToken);
+        }
+
+        if (
+            await MayShareAsync(manifest, cancellationToken)
+            && await FilesOf(manifest)
+                .TryPutAsync(
+                    manifest.Id.Version,
+                    new([.. manifest.Shards], [.. manifest.ImagePacks ?? []]),
+                    cancellationToken
+                )
+        )
+            next = new DatasetVersionState
+            {
+                Manifest = manifest with
+                {
+                    Shards = [],
+                    ImagePacks = manifest.ImagePacks is null ? null : [],
+                },
+                SharesFiles = true,
+            };
+
+        await _state.CommitAsync(next);
+    }
+
+    // Release 0.3.0 would read a version that shares its files as empty.
+    private async Task<bool> MayShareAsync(
+        DatasetManifest manifest,
+        CancellationToken cancellationToken
+    ) =>
+        manifest is { Parent: not null, Shards.Count: > MaxInlineShards }
+        && await upgrade.KnowsAsync(IClusterUpgrade.Since030, cancellationToken);
+
+    private IDatasetFilesGrain FilesOf(DatasetManifest manifest) =>
+        GrainFactory.GetGrain<IDatasetFilesGrain>(manifest.Id.Name);
 }

@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
@@ -66,9 +65,6 @@ internal sealed partial class ModelGrain(
 
         var state = _state.Current;
         ModelChecks.CheckNext(Name, state, registration);
-        // Runs and federated jobs were admitted when they were submitted, and must not lose their results now.
-        if (registration.Lineage is { Run: null, Parent: null } or { QuantizedFrom: not null })
-            await quota.RequireSpaceForAsync(Name, [registration.Onnx], cancellationToken);
 
         var now = time.GetUtcNow();
         var id = new ModelVersionId(Name, Snapshot().NextVersion());
@@ -115,18 +111,16 @@ internal sealed partial class ModelGrain(
             Unbatched = registration.Unbatched,
         };
 
-        await references.AddAsync(
-            $"model/{id}",
-            [
-                version.Onnx,
-                .. new[]
-                {
-                    version.Weights,
-                    version.Golden,
-                    version.Lineage.Original,
-                }.OfType<ArtifactId>(),
-            ],
-            cancellationToken
+        // Runs and federated jobs were admitted when they were submitted, and must not lose their results now.
+        await (
+            registration.Lineage is { Run: null, Parent: null } or { QuantizedFrom: not null }
+                ? quota.AdmitVersionAsync(
+                    Name,
+                    version.GetFiles(),
+                    ReferenceAsync,
+                    cancellationToken
+                )
+                : ReferenceAsync()
         );
         await _state.CommitAsync(
             state with
@@ -146,6 +140,9 @@ internal sealed partial class ModelGrain(
         );
         await CompletePendingAsync(cancellationToken);
         return version;
+
+        Task ReferenceAsync() =>
+            references.AddAsync($"model/{id}", version.GetFiles(), cancellationToken);
     }
 
     public Task<ModelSnapshot?> GetAsync(CancellationToken cancellationToken)

@@ -23,6 +23,7 @@ public sealed class UploadedChunks(string dataset, IArtifactStore store, TimePro
         CancellationToken cancellationToken
     )
     {
+        ArtifactWriteScope.Suppress();
         using var content = new MemoryStream([.. _header, .. chunk.Span], writable: false);
         return (await store.PutAsync(content, cancellationToken)).Id;
     }

@@ -115,6 +115,7 @@ public sealed class TopicTables(
         var toText = widened.FindAll(was =>
             schema.Any(now => now.Name == was.Name && now.Kind is ColumnKind.Text)
         );
+        using var writes = new ArtifactWriteScope();
         if (toText.Count > 0)
         {
             // The next round adds the events.

@@ -16,6 +16,8 @@ public static class ProjectServiceCollectionExtensions
         services.TryAddSingleton(provider => new Lazy<IArtifactStore>(
             provider.GetRequiredService<IArtifactStore>
         ));
+        services.TryAddSingleton<ArtifactSizes>();
+        services.TryAddSingleton<ProjectFiles>();
         services.TryAddSingleton<ProjectStorage>();
         services.TryAddSingleton<TrackedFiles>();
         services.TryAddSingleton<PrivateDatasets>();

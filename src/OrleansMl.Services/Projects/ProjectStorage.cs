@@ -6,43 +6,32 @@ using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Projects;
 
-/// <summary>
-/// Measures the bytes that a project stores, and enforces its quota. Usage is computed from the artifact references that garbage
-/// collection relies on, so no counter can drift after a crash. Thread-safe.
-/// </summary>
+/// <summary>Measures the bytes that a project stores, and enforces its quota. Thread-safe.</summary>
 public sealed class ProjectStorage(
     IProjects projects,
-    IArtifactReferences references,
-    Lazy<IArtifactStore> store,
-    TimeProvider time
-) : IStorageUsage
+    ProjectFiles stored,
+    ArtifactSizes sizes,
+    TimeProvider time,
+    ISharedAdmissions? shared = null
+) : IStorageUsage, IDisposable
 {
-    private const int MaxCachedSizes = 500_000;
-    private const int ConcurrentLookups = 16;
-    private static readonly TimeSpan EstimateLifetime = TimeSpan.FromSeconds(5);
+    // The outputs of running tasks are not admitted one by one, so a count goes out of date.
+    private static readonly TimeSpan CountLifetime = TimeSpan.FromSeconds(5);
 
-    // Files of other tasks, such as uploads and search trials, are temporary and are not counted.
-    private static readonly string[] CountedOwners =
-    [
-        "dataset/",
-        "model/",
-        "feature/",
-        "votes/",
-        "run/",
-        "job/",
-        "federated/",
-        ITrackedFiles.OwnerPrefix,
-    ];
-
-    // An artifact is named by its content, so its size never changes.
-    private readonly ConcurrentDictionary<ArtifactId, long> _sizes = new();
-    private readonly ConcurrentDictionary<string, Estimate> _estimates = new();
+    // One admission at a time: each holds a database connection while it uses a second one.
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Dictionary<string, long> _admitted = [];
+    private readonly ConcurrentDictionary<string, Count> _counts = new();
 
     /// <inheritdoc/>
     public async Task<long> GetStoredBytesAsync(
         string project,
         CancellationToken cancellationToken
-    ) => await SumAsync(await ListAsync(project, cancellationToken), cancellationToken);
+    ) =>
+        await sizes.SumAsync(
+            (await stored.ListAsync(project, cancellationToken)).Keys,
+            cancellationToken
+        );
 
     /// <summary>Rejects a new task whose project has used up its quota. The size of a task's output is not known in advance.</summary>
     /// <param name="name">The task's ID, or the name of a resource that it writes.</param>
@@ -71,124 +60,107 @@ public sealed class ProjectStorage(
             ? RequireFreeSpaceAsync(task, cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Rejects a new version whose files would exceed its project's quota. Files that the project already stores are free.</summary>
+    /// <summary>Adds the files of a new version to its project, if they fit. Files that the project already stores are free.</summary>
     /// <param name="name">The dataset or model.</param>
     /// <param name="files">The version's files.</param>
+    /// <param name="reference">Writes the references to the files. No other admission for the project runs meanwhile.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ConflictException">The files do not fit.</exception>
-    public Task RequireSpaceForAsync(
+    public Task AdmitVersionAsync(
         string name,
-        IEnumerable<ArtifactId> files,
+        IReadOnlyCollection<ArtifactId> files,
+        Func<Task> reference,
         CancellationToken cancellationToken
     ) =>
-        RequireSpaceAsync(
+        AdmitAsync(
             projects.OwnerOf(name),
             $"the new version of '{name}'",
             files,
+            reference,
             cancellationToken
         );
 
-    /// <summary>Rejects files of a run or logged model that would exceed a project's quota.</summary>
+    /// <summary>Adds files of a run or logged model to a project, like <see cref="AdmitVersionAsync"/>.</summary>
     /// <exception cref="ConflictException">The files do not fit.</exception>
-    public async Task RequireSpaceForFilesAsync(
+    public Task AdmitFilesAsync(
         string project,
         IEnumerable<ArtifactId> files,
+        Func<Task> reference,
         CancellationToken cancellationToken
-    )
-    {
-        if (projects.QuotasOf(project).StoredBytes is not { } quota)
-            return;
+    ) => AdmitAsync(project, "the artifact", [.. files], reference, cancellationToken);
 
-        // A folder is uploaded file by file, and counting the project for each file would take quadratic time.
-        HashSet<ArtifactId> distinct = [.. files];
-        if (!TryAddToEstimate(project, quota, await SumAsync(distinct, cancellationToken)))
-            await RequireSpaceAsync(project, "the artifact", distinct, cancellationToken);
-    }
+    /// <inheritdoc/>
+    public void Dispose() => _turn.Dispose();
 
-    /// <summary>Admits bytes without counting. Half of the free space is left for writes that the estimate misses, such as other silos'.</summary>
-    private bool TryAddToEstimate(string project, long quota, long bytes)
-    {
-        while (
-            _estimates.TryGetValue(project, out var known)
-            && time.GetElapsedTime(known.CountedAt) < EstimateLifetime
-            && known.Added + bytes <= (quota - known.Counted) / 2
-        )
-        {
-            if (_estimates.TryUpdate(project, known with { Added = known.Added + bytes }, known))
-                return true;
-        }
-        return false;
-    }
-
-    private async Task RequireSpaceAsync(
+    private async Task AdmitAsync(
         string project,
         string subject,
-        IEnumerable<ArtifactId> files,
+        IReadOnlyCollection<ArtifactId> files,
+        Func<Task> reference,
         CancellationToken cancellationToken
     )
     {
         if (projects.QuotasOf(project).StoredBytes is not { } quota)
-            return;
-
-        var stored = await ListAsync(project, cancellationToken);
-        var used = await SumAsync(stored, cancellationToken);
-        var added = await SumAsync(files.Except(stored), cancellationToken);
-        if (added > 0 && used + added > quota)
-            throw QuotaExceeded(
-                project,
-                used,
-                quota,
-                $"{subject}, which needs {added:N0} more bytes, was not created"
-            );
-
-        _estimates[project] = new(used + added, Added: 0, time.GetTimestamp());
-    }
-
-    private async Task<HashSet<ArtifactId>> ListAsync(
-        string project,
-        CancellationToken cancellationToken
-    )
-    {
-        HashSet<ArtifactId> artifacts = [];
-        foreach (var kind in CountedOwners)
         {
-            var prefix = kind + projects.Qualify(project, "");
-            foreach (var (owner, artifact) in await references.ListAsync(prefix, cancellationToken))
-            {
-                // The default project has no prefix, so its list includes the other projects.
-                if (prefix != kind || projects.OwnerOf(owner.AsSpan(kind.Length)) == project)
-                    artifacts.Add(artifact);
-            }
+            _counts.TryRemove(project, out _);
+            await reference();
+            return;
         }
-        return artifacts;
+
+        // Looking up sizes in a remote store is slow, so they are cached before the lock is taken.
+        var bytes = await sizes.SumAsync(files, cancellationToken);
+        if (!_counts.ContainsKey(project))
+            await GetStoredBytesAsync(project, cancellationToken);
+
+        await RunExclusiveAsync(project, CheckAndReferenceAsync, cancellationToken);
+
+        async Task<long> CheckAndReferenceAsync(long admitted)
+        {
+            if (!HasAmpleSpace(project, quota, admitted + bytes))
+            {
+                var existing = (await stored.ListAsync(project, cancellationToken)).Keys;
+                var used = await sizes.SumAsync(existing, cancellationToken);
+                _counts[project] = new(used, admitted, time.GetTimestamp());
+
+                bytes = await sizes.SumAsync(files.Except(existing), cancellationToken);
+                if (bytes > 0 && used + bytes > quota)
+                    throw QuotaExceeded(
+                        project,
+                        used,
+                        quota,
+                        $"{subject}, which needs {bytes:N0} more bytes, was not created"
+                    );
+            }
+
+            await reference();
+            return admitted + bytes;
+        }
     }
 
-    private async Task<long> SumAsync(
-        IEnumerable<ArtifactId> artifacts,
+    // A folder is uploaded file by file, and counting the project for each file would take quadratic time.
+    private bool HasAmpleSpace(string project, long quota, long admitted) =>
+        _counts.TryGetValue(project, out var count)
+        && time.GetElapsedTime(count.At) < CountLifetime
+        && admitted - count.Admitted <= (quota - count.Used) / 2;
+
+    private async Task RunExclusiveAsync(
+        string project,
+        Func<long, Task<long>> admit,
         CancellationToken cancellationToken
     )
     {
-        if (_sizes.Count > MaxCachedSizes)
-            _sizes.Clear();
-
-        var sum = 0L;
-        foreach (var batch in artifacts.Chunk(ConcurrentLookups))
-            sum += (
-                await Task.WhenAll(
-                    batch.Select(artifact => GetSizeAsync(artifact, cancellationToken))
-                )
-            ).Sum();
-        return sum;
-    }
-
-    private async Task<long> GetSizeAsync(ArtifactId artifact, CancellationToken cancellationToken)
-    {
-        if (_sizes.TryGetValue(artifact, out var bytes))
-            return bytes;
-
-        return await store.Value.FindAsync(artifact, cancellationToken) is { } found
-            ? _sizes[artifact] = found.Bytes
-            : 0;
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            if (shared is null)
+                _admitted[project] = await admit(_admitted.GetValueOrDefault(project));
+            else
+                await shared.RunAsync(project, admit, cancellationToken);
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 
     private static ConflictException QuotaExceeded(
@@ -198,9 +170,9 @@ public sealed class ProjectStorage(
         string consequence
     ) =>
         new(
-            $"Project '{project}' stores {used:N0} bytes and has a quota of {quota:N0} bytes, so {consequence}. Delete dataset versions that are no longer needed, or ask a cluster administrator to raise the quota."
+            $"Project '{project}' stores {used:N0} bytes and has a quota of {quota:N0} bytes, so {consequence}. Run 'oml storage' to see what uses the space. Delete and purge what is no longer needed, or ask a cluster administrator to raise the quota."
         );
 
-    /// <summary>A project's last count, and the bytes that this silo has admitted since.</summary>
-    private sealed record Estimate(long Counted, long Added, long CountedAt);
+    /// <summary>A project's last count, and the total of admitted bytes at that time.</summary>
+    private sealed record Count(long Used, long Admitted, long At);
 }

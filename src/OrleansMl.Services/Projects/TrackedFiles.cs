@@ -49,11 +49,11 @@ public sealed class TrackedFiles(
         CancellationToken cancellationToken
     )
     {
-        await quota.RequireSpaceForFilesAsync(
+        await quota.AdmitFilesAsync(
             project,
             files.Select(file => file.Artifact),
+            () => index.PutAsync(root, projects.Qualify(project, ""), files, cancellationToken),
             cancellationToken
         );
-        await index.PutAsync(root, projects.Qualify(project, ""), files, cancellationToken);
     }
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Serving;
@@ -21,6 +22,7 @@ internal sealed class PayloadCommits(IGrainFactory grains, IDatasetShardWriter? 
             throw new InvalidInputException(
                 "This process cannot write dataset files, because it has no dataset writer."
             );
+        using var writes = new ArtifactWriteScope();
         var written = await writer.WriteAsync(
             part.Table.Schema,
             part.Table.ToBatch(),

@@ -205,6 +205,7 @@ internal sealed partial class WorkRunner(
     {
         try
         {
+            using var writes = new ArtifactWriteScope();
             CurrentOwner.Set(start.Owner);
             Initiators.Set(start.Initiators);
             await using var scope = services.CreateAsyncScope();

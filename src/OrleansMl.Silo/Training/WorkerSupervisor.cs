@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Training;
 
 namespace OrleansMl.Silo.Training;
@@ -170,6 +171,7 @@ internal sealed class WorkerSupervisor : IWorkerSupervisor
 
     private async Task RunAsync(Slot slot, AttemptSession session, Task deviceFree)
     {
+        using var writes = new ArtifactWriteScope();
         using (session)
         {
             await session.RunAsync(deviceFree);

@@ -48,6 +48,9 @@ internal sealed partial class ArtifactCollector(
             }
         }
         total = await SiftAsync(batch, before, dryRun, total, cancellationToken);
+        if (!dryRun && store is CachedArtifactStore cached)
+            await cached.TrimAsync(references, only: null, cancellationToken);
+
         if (total.Deleted > 0)
             LogCollected(
                 dryRun ? "would delete" : "deleted",

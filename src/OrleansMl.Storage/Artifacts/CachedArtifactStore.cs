@@ -48,6 +48,7 @@ internal sealed partial class CachedArtifactStore
     {
         await _loaded.Value;
         using var staged = await _cache.StageAsync(content, cancellationToken);
+        _cache.Pending?.Add(staged.Id);
         var info = _remote is IStagedArtifactStore direct
             ? await direct.PutStagedAsync(staged, cancellationToken)
             : await _remote.PutAsync(staged.OpenRead(), cancellationToken);
@@ -163,6 +164,35 @@ internal sealed partial class CachedArtifactStore
 
     /// <summary>Bytes in the cache now.</summary>
     internal long CachedBytes => _order.TotalBytes;
+
+    /// <summary>The store behind the cache.</summary>
+    internal IArtifactStore Remote => _remote;
+
+    /// <summary>Removes the cached copies of unreferenced files, which another silo may have deleted from the remote store.</summary>
+    /// <returns>The copies that stay because they are in use.</returns>
+    internal async Task<List<ArtifactInfo>> TrimAsync(
+        IArtifactReferences references,
+        IReadOnlyCollection<ArtifactId>? only,
+        CancellationToken cancellationToken
+    )
+    {
+        await _loaded.Value;
+        only ??= await _cache
+            .ListAsync(cancellationToken)
+            .Select(file => file.Id)
+            .ToListAsync(cancellationToken);
+
+        List<ArtifactInfo> kept = [];
+        foreach (var id in await references.FindUnreferencedAsync(only, cancellationToken))
+        {
+            if (_cache.TryDeleteUnheld(id))
+                _order.Remove(id);
+            else if (await _cache.FindAsync(id, cancellationToken) is { } held)
+                kept.Add(held);
+        }
+
+        return kept;
+    }
 
     private async Task LoadAsync()
     {

@@ -28,6 +28,12 @@ internal sealed class LocalArtifactLeases
             return _verified.Contains(id);
     }
 
+    public bool IsHeld(ArtifactId id)
+    {
+        lock (_lock)
+            return _held.ContainsKey(id);
+    }
+
     public void Verified(ArtifactId id)
     {
         lock (_lock)

@@ -44,9 +44,13 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
     /// <summary>Whether the cluster may have other silos whose artifacts this silo cannot fetch.</summary>
     public bool IsIsolated { get; init; }
 
+    /// <summary>Records each file before it is stored, here or in the remote store behind this cache.</summary>
+    public PendingArtifacts? Pending { get; init; }
+
     public async Task<ArtifactInfo> PutAsync(Stream content, CancellationToken cancellationToken)
     {
         using var staged = await StageAsync(content, cancellationToken);
+        Pending?.Add(staged.Id);
         return staged.Commit();
     }
 
@@ -181,6 +185,9 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
             throw;
         }
     }
+
+    /// <summary>Returns whether a reader holds a lease on a file.</summary>
+    public bool IsHeld(ArtifactId id) => _leases.IsHeld(id);
 
     /// <summary>Deletes a file that nobody holds; true when none is there after it.</summary>
     public bool TryDeleteUnheld(ArtifactId id) =>

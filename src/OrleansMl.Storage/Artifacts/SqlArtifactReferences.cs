@@ -1,49 +1,75 @@
+using System.Data.Common;
 using System.Text.Json;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Artifacts;
 
 /// <inheritdoc/>
-internal sealed class SqlArtifactReferences(Database database) : IArtifactReferences
+internal sealed class SqlArtifactReferences(
+    Database database,
+    IClusterUpgrade upgrade,
+    PendingArtifacts pending
+) : IArtifactReferences
 {
     /// <summary>Artifacts a statement; a larger set takes several, in one transaction.</summary>
     private const int BatchSize = 1000;
 
-    public Task AddAsync(
+    private const string SelectRows =
+        "SELECT owner, artifact, last_version FROM oml_artifact_reference";
+
+    private readonly DatasetReferenceRanges _ranges = new(database);
+
+    public async Task AddAsync(
         string owner,
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken
-    ) =>
-        ForEachBatchAsync(
-            "add artifact references",
-            $"INSERT INTO oml_artifact_reference (owner, artifact) {database.SelectFromJsonArray("@owner", "@artifacts")} ON CONFLICT DO NOTHING",
-            owner,
-            artifacts,
-            cancellationToken
-        );
+    )
+    {
+        // Release 0.3.0 would delete a whole range together with its first version.
+        if (
+            ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version)
+            && await upgrade.KnowsAsync(IClusterUpgrade.Since030, cancellationToken)
+        )
+            await _ranges.AddAsync(prefix, version, ToJson(artifacts), cancellationToken);
+        else
+            await ForEachBatchAsync(
+                "add artifact references",
+                $"INSERT INTO oml_artifact_reference (owner, artifact) {database.SelectFromJsonArray("@owner", "@artifacts")} ON CONFLICT DO NOTHING",
+                owner,
+                artifacts,
+                cancellationToken
+            );
+
+        pending.MarkReferenced(artifacts);
+    }
 
     public Task RemoveAsync(
         string owner,
         IReadOnlyCollection<ArtifactId> artifacts,
         CancellationToken cancellationToken
     ) =>
-        ForEachBatchAsync(
-            "remove artifact references",
-            $"DELETE FROM oml_artifact_reference WHERE owner = @owner AND {database.InJsonArray("artifact", "@artifacts")}",
-            owner,
-            artifacts,
-            cancellationToken
-        );
+        ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version)
+            ? _ranges.RemoveAsync(prefix, version, ToJson(artifacts), cancellationToken)
+            : ForEachBatchAsync(
+                "remove artifact references",
+                $"DELETE FROM oml_artifact_reference WHERE owner = @owner AND {database.InJsonArray("artifact", "@artifacts")}",
+                owner,
+                artifacts,
+                cancellationToken
+            );
 
     public Task ReleaseAsync(string owner, CancellationToken cancellationToken) =>
-        database.RunGroupedAsync(
-            "release artifact references",
-            "DELETE FROM oml_artifact_reference WHERE owner = @owner",
-            cancellationToken,
-            ("owner", owner)
-        );
+        ArtifactReference.ParseDatasetVersion(owner) is var (prefix, version)
+            ? _ranges.RemoveAsync(prefix, version, artifacts: null, cancellationToken)
+            : database.RunGroupedAsync(
+                "release artifact references",
+                "DELETE FROM oml_artifact_reference WHERE owner = @owner",
+                cancellationToken,
+                ("owner", owner)
+            );
 
     public async Task<IReadOnlySet<ArtifactId>> FindUnreferencedAsync(
         IReadOnlyCollection<ArtifactId> artifacts,
@@ -82,12 +108,49 @@ internal sealed class SqlArtifactReferences(Database database) : IArtifactRefere
         ArtifactId artifact,
         CancellationToken cancellationToken
     ) =>
+        [
+            .. (await ReadAsync([artifact], cancellationToken)).SelectMany(reference =>
+                reference.GetOwners()
+            ),
+        ];
+
+    public async Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+        string ownerPrefix,
+        CancellationToken cancellationToken
+    ) =>
         await database.QueryAsync(
-            "read artifact references",
-            "SELECT owner FROM oml_artifact_reference WHERE artifact = @artifact",
-            row => row.GetString(0),
+            "list artifact references",
+            $"{SelectRows} WHERE owner >= @first AND owner < @last",
+            ReadRow,
             cancellationToken,
-            ("artifact", artifact.Hex)
+            ("first", ownerPrefix),
+            ("last", $"{ownerPrefix}~")
+        );
+
+    public async Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+        IReadOnlyCollection<ArtifactId> artifacts,
+        CancellationToken cancellationToken
+    )
+    {
+        List<ArtifactReference> found = [];
+        foreach (var batch in artifacts.Chunk(BatchSize))
+            found.AddRange(
+                await database.QueryAsync(
+                    "read artifact references",
+                    $"{SelectRows} WHERE {database.InJsonArray("artifact", "@artifacts")}",
+                    ReadRow,
+                    cancellationToken,
+                    ("artifacts", ToJson(batch))
+                )
+            );
+        return found;
+    }
+
+    private static ArtifactReference ReadRow(DbDataReader row) =>
+        new(
+            row.GetString(0),
+            ArtifactId.Parse(row.GetString(1)),
+            row.IsDBNull(2) ? null : row.GetInt32(2)
         );
 
     private async Task ForEachBatchAsync(

@@ -51,6 +51,13 @@ internal abstract class Database(DatabaseRetry retry) : IAsyncDisposable
     /// <summary>Makes a SELECT of one row hold that row until the transaction ends.</summary>
     public abstract string LockRow(string select);
 
+    /// <summary>Locks a name until the transaction ends. Does nothing if a transaction locks the whole database.</summary>
+    public virtual Task LockNameAsync(
+        DbConnection connection,
+        string name,
+        CancellationToken cancellationToken
+    ) => Task.CompletedTask;
+
     /// <summary>Tells every process that listens about a topic, when the transaction commits; nothing where one process has the database to itself.</summary>
     public virtual Task NotifyAsync(
         DbConnection connection,

@@ -87,6 +87,17 @@ internal sealed class PostgreSqlDatabase : Database
 
     public override string LockRow(string select) => $"{select} FOR UPDATE";
 
+    public override Task LockNameAsync(
+        DbConnection connection,
+        string name,
+        CancellationToken cancellationToken
+    ) =>
+        connection.RunAsync(
+            "SELECT pg_advisory_xact_lock(hashtextextended(@name, 0))",
+            cancellationToken,
+            ("name", name)
+        );
+
     public override Task NotifyAsync(
         DbConnection connection,
         string topic,

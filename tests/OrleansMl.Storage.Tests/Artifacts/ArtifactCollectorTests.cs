@@ -140,6 +140,16 @@ public sealed class ArtifactCollectorTests(PostgresServer postgres)
             CancellationToken cancellationToken
         ) => inner.RemoveAsync(owner, artifacts, cancellationToken);
 
+        public Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+            string ownerPrefix,
+            CancellationToken cancellationToken
+        ) => inner.ReadAsync(ownerPrefix, cancellationToken);
+
+        public Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+            IReadOnlyCollection<ArtifactId> artifacts,
+            CancellationToken cancellationToken
+        ) => inner.ReadAsync(artifacts, cancellationToken);
+
         public Task ReleaseAsync(string owner, CancellationToken cancellationToken) =>
             inner.ReleaseAsync(owner, cancellationToken);
 

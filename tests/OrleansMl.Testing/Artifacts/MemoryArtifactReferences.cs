@@ -71,6 +71,28 @@ public sealed class MemoryArtifactReferences(FaultPlan faults) : IArtifactRefere
             ]);
     }
 
+    public Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+        string ownerPrefix,
+        CancellationToken cancellationToken
+    ) => ReadAsync(reference => reference.Owner.StartsWith(ownerPrefix, StringComparison.Ordinal));
+
+    public Task<IReadOnlyList<ArtifactReference>> ReadAsync(
+        IReadOnlyCollection<ArtifactId> artifacts,
+        CancellationToken cancellationToken
+    ) => ReadAsync(reference => artifacts.Contains(reference.Artifact));
+
+    private Task<IReadOnlyList<ArtifactReference>> ReadAsync(Func<ArtifactReference, bool> includes)
+    {
+        lock (_gate)
+            return Task.FromResult<IReadOnlyList<ArtifactReference>>([
+                .. _owners
+                    .SelectMany(owner =>
+                        owner.Value.Select(id => new ArtifactReference(owner.Key, id))
+                    )
+                    .Where(includes),
+            ]);
+    }
+
     private Task Apply(string name, Action<HashSet<ArtifactId>> change, string owner) =>
         faults.ApplyAsync(
             name,

@@ -44,10 +44,13 @@ internal sealed class VersionRegistration(MlflowCall call)
         );
         var project = Projects.OwnerOf(model.Id);
         await call.RequireUpgradeAsync();
+
+        // The source already references the files, and the version's number is not known yet.
         await call.Service<ProjectStorage>()
-            .RequireSpaceForFilesAsync(
+            .AdmitFilesAsync(
                 project,
                 source.Files.Select(file => file.Artifact),
+                () => Task.CompletedTask,
                 call.Aborted
             );
 

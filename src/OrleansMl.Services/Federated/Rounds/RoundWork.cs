@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Federated.Starting;
 
@@ -96,6 +97,7 @@ internal sealed partial class RoundWork(
         var rounds = grains.GetGrain<IFederatedRounds>(job);
         try
         {
+            using var writes = new ArtifactWriteScope();
             await work(rounds, cancellation.Token);
         }
         catch (Exception error) when (cancellation.IsCancellationRequested)

@@ -419,6 +419,7 @@ internal static class AccessTable
         GET /api/v1/federated/devices/{number:long} => /api/v1/federated/devices/999
         GET /api/v1/artifacts/{id}
         GET /api/v1/projects
+        GET /api/v1/storage
         GET /metrics
         GET /health
 
@@ -453,6 +454,8 @@ internal static class AccessTable
         DELETE /api/v1/projects/{project} => /api/v1/projects/%
         PUT /api/v1/keys/{id}/limits
         POST /api/v1/cluster-tokens/key/rotate
+        POST /api/v1/storage/gc
+        POST /api/v1/storage/compact
         POST /api/v1/upgrade/finish
         """;
 

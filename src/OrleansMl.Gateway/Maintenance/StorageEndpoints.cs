@@ -1,0 +1,118 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.OpenApi;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Trust;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Gateway.Maintenance;
+
+/// <summary>Reports storage usage, collects garbage and compacts the database.</summary>
+internal static class StorageEndpoints
+{
+    private const int DefaultLimit = 20;
+    private const int MaxLimit = 10_000;
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var storage = routes
+            .MapGroup("/api/v1/storage")
+            .InArea("Cluster")
+            .Needs(Permission.Administer, ModelScope.All)
+            .ClusterWide();
+        storage
+            .MapGet("/", ReadAsync)
+            .Needs(Permission.Read, ModelScope.All)
+            .FiltersByProject()
+            .WithSummary("Show storage usage by project, kind and name, and the reclaimable bytes")
+            .WithName("getStorageUsage")
+            .TakesQuery("project", "Only this project.")
+            .TakesQuery(
+                "kind",
+                $"List only resources of this kind: {string.Join(", ", ProjectFiles.Kinds)}."
+            )
+            .TakesQuery(
+                "limit",
+                $"Maximum number of resources per project, largest first: 0 to {MaxLimit}; default {DefaultLimit}.",
+                JsonSchemaType.Integer
+            );
+        storage
+            .MapPost("/gc", CollectAsync)
+            .Audited("storage.gc", "storage")
+            .WithSummary("Delete unreferenced files on every silo now")
+            .WithName("collectGarbage")
+            .TakesNoBody();
+        storage
+            .MapPost("/compact", CompactAsync)
+            .Audited("storage.compact", "storage")
+            .WithSummary("Compact the database; with SQLite, writes wait meanwhile")
+            .WithName("compactDatabase")
+            .TakesNoBody();
+    }
+
+    private static async Task<StorageUsage> ReadAsync(
+        StorageUsageReader reader,
+        IProjects projects,
+        HttpContext context
+    )
+    {
+        var limit = QueryReading.Integer(context.Request, "limit", DefaultLimit, 0, MaxLimit);
+        var kind = QueryReading.Text(context.Request, "kind");
+        if (kind is not null && !ProjectFiles.Kinds.Contains(kind))
+            throw RequestException.Invalid(
+                $"kind: expected one of {string.Join(", ", ProjectFiles.Kinds)}, got '{kind}'."
+            );
+
+        var only = QueryReading.Text(context.Request, "project");
+        if (only is not null)
+        {
+            Caller.RequireProject(context, only);
+            if (!projects.Exists(only))
+                throw ProjectChanges.NotFound(only);
+        }
+
+        var caller = Caller.Of(context).Grant;
+        List<ProjectStorageUsage> usages = [];
+        foreach (
+            var project in only is null
+                ? projects.Names.Where(name => caller.Has(Permission.Read, name))
+                : [only]
+        )
+            usages.Add(await reader.ReadProjectAsync(project, kind, limit, context.RequestAborted));
+
+        var includesCluster =
+            only is null && Caller.Policy(context).CoversCluster(caller, Permission.Read);
+        return new StorageUsage
+        {
+            Projects = usages,
+            Cluster = includesCluster
+                ? await reader.ReadClusterAsync(context.RequestAborted)
+                : null,
+        };
+    }
+
+    private static async Task<GarbageCollectionResult> CollectAsync(
+        IStorageMaintenance storage,
+        HttpContext context
+    )
+    {
+        var result = await storage.CollectAsync(only: null, context.RequestAborted);
+        AuditTrail.Note(context, $"{result.DeletedFiles} files, {result.DeletedBytes} bytes");
+        return result;
+    }
+
+    private static async Task<CompactionResult> CompactAsync(
+        IStorageMaintenance storage,
+        HttpContext context
+    )
+    {
+        var result = await storage.CompactAsync(context.RequestAborted);
+        AuditTrail.Note(context, $"{result.BytesBefore} -> {result.BytesAfter} bytes");
+        return result;
+    }
+}

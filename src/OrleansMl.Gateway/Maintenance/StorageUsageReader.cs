@@ -1,0 +1,86 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Maintenance;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Gateway.Maintenance;
+
+/// <summary>Measures the storage of projects and of the cluster.</summary>
+internal sealed class StorageUsageReader(
+    IProjects projects,
+    ProjectFiles stored,
+    ArtifactSizes sizes,
+    IArtifactReferences references,
+    StorageMaintenance maintenance,
+    IDatabaseMaintenance? database = null
+)
+{
+    /// <summary>Measures a project, and lists its largest resources of one kind or of all kinds.</summary>
+    public async Task<ProjectStorageUsage> ReadProjectAsync(
+        string project,
+        string? kind,
+        int limit,
+        CancellationToken cancellationToken
+    )
+    {
+        var files = await stored.ListAsync(project, cancellationToken);
+        var bytes = await sizes.GetAsync(files.Keys, cancellationToken);
+        var resources = files
+            .GroupBy(file => file.Value, file => bytes[file.Key])
+            .Select(group => new ResourceStorage
+            {
+                Kind = group.Key.Kind,
+                Name = group.Key.Name,
+                Files = group.Count(),
+                Bytes = group.Sum(),
+            })
+            .OrderByDescending(resource => resource.Bytes)
+            .ToList();
+
+        var listed = resources.FindAll(resource => kind is null || resource.Kind == kind);
+        return new ProjectStorageUsage
+        {
+            Project = project,
+            Bytes = bytes.Values.Sum(),
+            QuotaBytes = projects.QuotasOf(project).StoredBytes,
+            Kinds = resources
+                .GroupBy(resource => resource.Kind, resource => resource.Bytes)
+                .ToDictionary(group => group.Key, group => group.Sum()),
+            Resources = [.. listed.Take(limit)],
+            OmittedResources = Math.Max(0, listed.Count - limit),
+        };
+    }
+
+    public async Task<ClusterStorageUsage> ReadClusterAsync(CancellationToken cancellationToken)
+    {
+        var referenced = await references.ListAsync("", cancellationToken);
+        var (bytes, free) = database is null
+            ? default
+            : await database.MeasureAsync(cancellationToken);
+        var usage = new ClusterStorageUsage
+        {
+            FileBytes = await sizes.SumAsync(
+                referenced.Select(reference => reference.Artifact),
+                cancellationToken
+            ),
+            DatabaseBytes = bytes,
+            DatabaseFreeBytes = free,
+        };
+
+        try
+        {
+            var garbage = await maintenance.MeasureGarbageAsync(cancellationToken);
+            return usage with
+            {
+                GarbageBytes = garbage.DeletedBytes,
+                PendingBytes = garbage.KeptBytes,
+            };
+        }
+        catch (Exception error) when (error is UnavailableException or ConflictException)
+        {
+            return usage with { Notes = [error.Message] };
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using Orleans.Concurrency;
+using Orleans.Placement;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Maintenance;
+
+namespace OrleansMl.Grains.Maintenance;
+
+/// <summary>Forwards calls to the garbage collector of the silo named by its key. It has no state, so it works on a full disk.</summary>
+[GrainType("silo-storage")]
+[Immovable]
+[Reentrant]
+[OnNamedSilo]
+internal sealed class SiloStorageGrain(
+    PendingArtifacts pending,
+    IImmediateCollector collector,
+    SiloStorages silos
+) : Grain, ISiloStorageGrain
+{
+    public Task<ArtifactId[]> FindPendingAsync(
+        ArtifactId[] candidates,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(pending.Find(candidates));
+
+    // Scanning a folder must not block this grain, which the other silos' collections call meanwhile.
+    public Task<GarbageCollectionResult> CollectAsync(
+        ArtifactId[]? only,
+        bool dryRun,
+        CancellationToken cancellationToken
+    ) =>
+        Task.Run(
+            () =>
+                collector.IsStoreShared
+                    ? collector.TrimCacheAsync(only, cancellationToken)
+                    : collector.CollectAsync(
+                        only,
+                        dryRun,
+                        files => silos.FindPendingAsync(files, cancellationToken),
+                        cancellationToken
+                    ),
+            cancellationToken
+        );
+}

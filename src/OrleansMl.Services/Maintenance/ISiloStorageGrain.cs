@@ -1,0 +1,24 @@
+using OrleansMl.Contracts.Artifacts;
+
+namespace OrleansMl.Services.Maintenance;
+
+/// <summary>The files of one silo. Keyed by the silo's name and always placed on that silo.</summary>
+[Alias("oml.ISiloStorageGrain")]
+internal interface ISiloStorageGrain : IGrainWithStringKey
+{
+    /// <summary>Returns the candidates that running work on this silo may still reference.</summary>
+    [Alias("FindPending")]
+    Task<ArtifactId[]> FindPendingAsync(
+        ArtifactId[] candidates,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Collects the garbage of this silo's own store, or trims its cache of a shared store.</summary>
+    [Alias("Collect")]
+    [ResponseTimeout("00:30:00")]
+    Task<GarbageCollectionResult> CollectAsync(
+        ArtifactId[]? only,
+        bool dryRun,
+        CancellationToken cancellationToken
+    );
+}

@@ -1,0 +1,119 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Operations;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Services.Maintenance;
+
+/// <summary>Coordinates garbage collection across the silos.</summary>
+public sealed class StorageMaintenance(
+    IArtifactReferences references,
+    ArtifactSizes sizes,
+    IClusterUpgrade upgrade,
+    IServiceProvider services
+) : IStorageMaintenance
+{
+    private const int MaxFilesPerMessage = 5_000;
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyDictionary<ArtifactId, long>> FindExclusiveAsync(
+        IReadOnlyCollection<string> owners,
+        CancellationToken cancellationToken
+    )
+    {
+        var exact = owners.ToHashSet();
+        var prefixes = owners.Where(owner => owner is [.., '/' or '@']).ToList();
+
+        HashSet<ArtifactId> files = [];
+        foreach (
+            var prefix in owners
+                .Select(owner => ArtifactReference.ParseDatasetVersion(owner)?.Prefix ?? owner)
+                .Distinct()
+        )
+        {
+            var found = await references.ReadAsync(prefix, cancellationToken);
+            files.UnionWith(found.Where(IsReleased).Select(reference => reference.Artifact));
+        }
+
+        var all = await references.ReadAsync(files, cancellationToken);
+        files.ExceptWith(
+            all.Where(reference => !IsReleased(reference)).Select(reference => reference.Artifact)
+        );
+        return await sizes.GetAsync(files, cancellationToken);
+
+        bool IsReleased(ArtifactReference reference) =>
+            reference.GetOwners().All(exact.Contains)
+            || prefixes.Exists(prefix =>
+                reference.Owner.StartsWith(prefix, StringComparison.Ordinal)
+            );
+    }
+
+    /// <inheritdoc/>
+    public async Task<GarbageCollectionResult> CollectAsync(
+        IReadOnlyCollection<ArtifactId>? only,
+        CancellationToken cancellationToken
+    )
+    {
+        if (only is null)
+            return await RunAsync(only: null, dryRun: false, cancellationToken);
+
+        List<GarbageCollectionResult> results = [];
+        foreach (var batch in only.Distinct().Chunk(MaxFilesPerMessage))
+            results.Add(await RunAsync(batch, dryRun: false, cancellationToken));
+        return Sum(results);
+    }
+
+    /// <inheritdoc/>
+    public Task<CompactionResult> CompactAsync(CancellationToken cancellationToken) =>
+        services.GetRequiredService<IDatabaseMaintenance>().CompactAsync(cancellationToken);
+
+    /// <summary>Returns what a collection of the whole store would delete and keep.</summary>
+    public Task<GarbageCollectionResult> MeasureGarbageAsync(CancellationToken cancellationToken) =>
+        RunAsync(only: null, dryRun: true, cancellationToken);
+
+    private async Task<GarbageCollectionResult> RunAsync(
+        ArtifactId[]? only,
+        bool dryRun,
+        CancellationToken cancellationToken
+    )
+    {
+        // A host that supplies its own artifact store also deletes from it.
+        if (services.GetService<IImmediateCollector>() is not { } collector)
+            return new();
+
+        // Silos of release 0.3.0 do not track the files that they are writing.
+        await upgrade.RequireAsync(
+            IClusterUpgrade.Since030,
+            "Immediate garbage collections",
+            cancellationToken
+        );
+
+        var silos = services.GetRequiredService<SiloStorages>();
+        var shared = collector.IsStoreShared
+            ? await collector.CollectAsync(
+                only,
+                dryRun,
+                files => silos.FindPendingAsync(files, cancellationToken),
+                cancellationToken
+            )
+            : new();
+        if (collector.IsStoreShared && dryRun)
+            return shared;
+
+        return Sum([
+            shared,
+            .. await silos.CallAllAsync(silo => silo.CollectAsync(only, dryRun, cancellationToken)),
+        ]);
+    }
+
+    private static GarbageCollectionResult Sum(List<GarbageCollectionResult> results) =>
+        new()
+        {
+            DeletedFiles = results.Sum(result => result.DeletedFiles),
+            DeletedBytes = results.Sum(result => result.DeletedBytes),
+            KeptFiles = results.Sum(result => result.KeptFiles),
+            KeptBytes = results.Sum(result => result.KeptBytes),
+        };
+}

@@ -1,0 +1,9 @@
+-- One row stands for the consecutive versions of a dataset that contain a file. Its owner is the first of them.
+ALTER TABLE oml_artifact_reference ADD COLUMN first_version integer;
+ALTER TABLE oml_artifact_reference ADD COLUMN last_version integer;
+
+-- The lock on a project's row serializes its quota checks. The total only grows.
+CREATE TABLE oml_storage_admission (
+    project text COLLATE "C" NOT NULL PRIMARY KEY,
+    bytes   bigint           NOT NULL
+);
