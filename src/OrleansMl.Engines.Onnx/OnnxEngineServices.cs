@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Interpretability.Scores;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Serving;
@@ -32,6 +33,7 @@ public static class OnnxEngineServices
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IInferenceEngine, OnnxInferenceEngine>();
         services.TryAddSingleton<IScoreLayerReader, OnnxInferenceEngine>();
+        services.TryAddSingleton<IGraphRunner, OnnxGraphRunner>();
         return services;
     }
 }

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
@@ -16,6 +17,7 @@ using OrleansMl.Engines.Torch.Debugging;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Fitting;
 using OrleansMl.Engines.Torch.Online;
+using OrleansMl.Engines.Torch.Packaging;
 using OrleansMl.Engines.Torch.Privacy;
 using OrleansMl.Engines.Torch.Reports;
 using OrleansMl.Engines.Torch.Screening;
@@ -40,6 +42,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     private readonly TimeProvider _time;
     private readonly TorchTrainingOptions _options;
     private readonly IInferenceEngine? _reference;
+    private readonly IGraphRunner? _graphs;
     private readonly TableCache _tables = new();
 
     /// <summary>Makes the engine; LibTorch is loaded by the first training.</summary>
@@ -47,11 +50,13 @@ public sealed class TorchTrainingEngine : ITrainingEngine
     /// <param name="time">For seconds of training and between checkpoints.</param>
     /// <param name="options">Limits; null: the defaults.</param>
     /// <param name="reference">The serving engine, which runs frozen encoders and checks the graph interpreter. Other trainings do not need it.</param>
+    /// <param name="graphs">Runs the graphs that are derived for devices. Trainings do not need it.</param>
     public TorchTrainingEngine(
         IDatasetReader reader,
         TimeProvider time,
         TorchTrainingOptions? options = null,
-        IInferenceEngine? reference = null
+        IInferenceEngine? reference = null,
+        IGraphRunner? graphs = null
     )
     {
         ArgumentNullException.ThrowIfNull(reader);
@@ -59,6 +64,7 @@ public sealed class TorchTrainingEngine : ITrainingEngine
         _reader = reader;
         _time = time;
         _reference = reference;
+        _graphs = graphs;
         _options = options ?? new TorchTrainingOptions();
         _options.Validate();
     }
@@ -82,6 +88,20 @@ public sealed class TorchTrainingEngine : ITrainingEngine
             TorchOpenMp.Load();
             if (job.Screening is { } screening)
                 return Screen(job, screening, observer);
+
+            if (job.Package is not null)
+            {
+                PackageBuilder.Run(
+                    job,
+                    _graphs
+                        ?? throw new InvalidOperationException(
+                            "Deriving device files needs a graph runner."
+                        ),
+                    observer
+                );
+                return new TrainingOutcome();
+            }
+
             if (job.Analysis is null)
                 return PlanAndTrain(job, observer, rounds, events);
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Data;
@@ -48,7 +49,8 @@ var engine = new Lazy<TorchTrainingEngine>(() =>
     new(
         services.GetRequiredService<IDatasetReader>(),
         services.GetRequiredService<TimeProvider>(),
-        reference: services.GetRequiredService<IInferenceEngine>()
+        reference: services.GetRequiredService<IInferenceEngine>(),
+        graphs: services.GetRequiredService<IGraphRunner>()
     )
 );
 return new WorkerHost(() => engine.Value, TimeProvider.System, WorkerProcessControl.Exit).Run(

@@ -38,7 +38,8 @@ public static class OnnxWriter
         whole.Write(destination);
     }
 
-    private static void Inline(OnnxModel model, TensorProto tensor)
+    /// <summary>Loads the elements of a tensor that are still in the model's file.</summary>
+    internal static void Inline(OnnxModel model, TensorProto tensor)
     {
         if (StoredData.Of(tensor) is not { } stored)
             return;

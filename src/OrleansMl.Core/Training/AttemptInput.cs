@@ -101,4 +101,7 @@ public sealed record AttemptInput
 
     /// <summary>The screening to run instead of a training; <see cref="Config"/> is then not read.</summary>
     public ScreeningJob? Screening { get; init; }
+
+    /// <summary>The device files to derive from <see cref="Start"/> instead of a training; <see cref="Config"/> is then not read.</summary>
+    public PackageJob? Package { get; init; }
 }

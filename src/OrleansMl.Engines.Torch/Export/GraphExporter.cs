@@ -12,13 +12,17 @@ internal static class GraphExporter
 {
     /// <summary>Writes the model.</summary>
     /// <exception cref="InvalidInputException">The model does not fit into one ONNX file.</exception>
-    public static void Write(TrainedModelParameters trained, Stream destination)
+    public static void Write(TrainedModelParameters trained, Stream destination) =>
+        Write(Build(trained).Model, destination);
+
+    /// <summary>Builds the model.</summary>
+    public static ExportedModel Build(TrainedModelParameters trained)
     {
         var (plan, source) = (trained.Plan, trained.Graph!);
         var assembly = GraphAssembly.ForServing(source, plan.Graph!);
         var arrays = trained.Parameters.ToDictionary(array => array.Name);
         WriteWeights(assembly.Model, plan.Graph!, arrays);
-        WriteHeads(assembly, plan, arrays);
+        var scores = WriteHeads(assembly, plan, arrays);
 
         // The list spares the next fine-tuning from guessing. It keeps the names of removed parameters, which a PyTorch module still has.
         var weights = source.ListWeights();
@@ -31,7 +35,7 @@ internal static class GraphExporter
         assembly.Model.SetMetadata(TrainableGraph.ParametersKey, JsonSerializer.Serialize(weights));
         assembly.Model.SetMetadata(PlanFile.Key, PlanFile.Write(plan));
 
-        Write(assembly.Model, destination);
+        return new ExportedModel(assembly.Model, scores);
     }
 
     /// <summary>Returns an input's pretrained encoder with the weights that training changed.</summary>
@@ -136,7 +140,7 @@ internal static class GraphExporter
         }
     }
 
-    private static void WriteHeads(
+    private static Dictionary<string, string> WriteHeads(
         GraphAssembly assembly,
         ModelPlan plan,
         Dictionary<string, NamedParameter> arrays
@@ -195,5 +199,6 @@ internal static class GraphExporter
                         : OnnxExporter.ValueInfo(output, nameBatch: false)
                 )
         );
+        return decoder.Scores;
     }
 }

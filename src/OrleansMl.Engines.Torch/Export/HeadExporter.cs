@@ -14,9 +14,13 @@ internal sealed class HeadExporter(GraphWriter graph, IReadOnlyList<HeadPlan> he
     private readonly IReadOnlyList<int[]> _quantileGroups = QuantileGroups.Of(heads);
     private readonly Dictionary<string, string> _numbers = [];
 
+    /// <summary>By head, the tensor that <see cref="Write"/> was given.</summary>
+    public Dictionary<string, string> Scores { get; } = [];
+
     /// <summary>Writes the outputs of <paramref name="head"/>, of which the last layer gave <paramref name="x"/>; a representation is what its first one gets.</summary>
     public void Write(HeadPlan head, string x)
     {
+        Scores[head.Name] = x;
         switch (head.Type)
         {
             case FeatureType.Category:

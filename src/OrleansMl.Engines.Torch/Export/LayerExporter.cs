@@ -7,7 +7,11 @@ using static OrleansMl.Core.Graphs.GraphWriter;
 namespace OrleansMl.Engines.Torch.Export;
 
 /// <summary>Writes layers as ONNX operators, the counterpart of the modules that train them.</summary>
-internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParameter> parameters)
+internal sealed class LayerExporter(
+    GraphWriter graph,
+    Func<string, NamedParameter> parameters,
+    bool withDropout = false
+)
 {
     /// <summary>Writes the layers one after the other; <paramref name="prefix"/> begins the names of their parameters.</summary>
     public string Write(IReadOnlyList<Layer> layers, string x, string prefix)
@@ -66,6 +70,10 @@ internal sealed class LayerExporter(GraphWriter graph, Func<string, NamedParamet
             ),
             GlobalAveragePool2dLayer => Flatten(graph.Node("GlobalAveragePool", [x])),
             FlattenLayer => Flatten(x),
+            DropoutLayer { Probability: > 0 and var ratio } when withDropout => graph.Node(
+                "Dropout",
+                [x, graph.Floats([], (float)ratio)]
+            ),
             // Inference keeps every element; training scaled the kept ones up.
             DropoutLayer => x,
             ResidualLayer residual => graph.Node(

@@ -21,9 +21,11 @@ internal static class OnnxExporter
     /// <summary>Most bytes of parameters in one file: protobuf ends at 2 GiB, and some of it is graph.</summary>
     public const long MaxParameterBytes = 1_900_000_000;
 
+    /// <summary>The version of the classical-ML operators in a model without trees.</summary>
+    public const long MlOpset = 2;
+
     private const long IrVersion = 8;
     private const long Opset = EncoderGraphs.ExportOpset;
-    private const long MlOpset = 2;
 
     /// <summary>From which on trees decide in double precision, and by sets of categories.</summary>
     private const long TreesOpset = 5;
@@ -58,6 +60,33 @@ internal static class OnnxExporter
             return;
         }
 
+        var model = Build(models, encoderOf).Model;
+        if (!models[0].Plan.Inputs.Any(input => PlanSignature.Input(input).Preprocessed))
+        {
+            model.Proto.WriteTo(destination);
+            return;
+        }
+
+        try
+        {
+            model.Write(destination);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidInputException(
+                $"The model cannot be exported with its encoders: {error.Message}",
+                error
+            );
+        }
+    }
+
+    /// <summary>Builds the graph of configured models. With <paramref name="withDropout"/>, it keeps their dropout as inactive nodes.</summary>
+    public static ExportedModel Build(
+        IReadOnlyList<TrainedModelParameters> models,
+        Func<InputPlan, OnnxModel?>? encoderOf,
+        bool withDropout = false
+    )
+    {
         var plan = models[0].Plan;
         var bytes = models
             .SelectMany(trained => trained.Parameters)
@@ -105,7 +134,7 @@ internal static class OnnxExporter
         var graph = new GraphWriter(model.Graph);
         var heads = new HeadExporter(graph, plan.Heads);
         if (models.Count == 1)
-            WriteNodes(models[0], "", graph, heads.Write);
+            WriteNodes(models[0], "", graph, heads.Write, withDropout);
         else
             WriteMean(models, graph, heads);
         // Of several there is no network that a training could go on from.
@@ -113,36 +142,15 @@ internal static class OnnxExporter
             model.MetadataProps.Add(
                 new StringStringEntryProto { Key = PlanFile.Key, Value = PlanFile.Write(plan) }
             );
-        if (plan.Inputs.Any(input => PlanSignature.Input(input).Preprocessed))
-            WriteWithEncoders(OnnxModel.Of(model), plan, encoderOf!, destination);
-        else
-            model.WriteTo(destination);
-    }
 
-    private static void WriteWithEncoders(
-        OnnxModel model,
-        ModelPlan plan,
-        Func<InputPlan, OnnxModel?> encoderOf,
-        Stream destination
-    )
-    {
+        var merged = OnnxModel.Of(model);
         foreach (var input in plan.Inputs)
         {
-            if (encoderOf(input) is { } encoder)
-                EncoderGraphs.Merge(model, encoder, input.Name);
+            if (encoderOf?.Invoke(input) is { } encoder)
+                EncoderGraphs.Merge(merged, encoder, input.Name);
         }
 
-        try
-        {
-            model.Write(destination);
-        }
-        catch (InvalidDataException error)
-        {
-            throw new InvalidInputException(
-                $"The model cannot be exported with its encoders: {error.Message}",
-                error
-            );
-        }
+        return new ExportedModel(merged, heads.Scores);
     }
 
     /// <summary>Declares the graph's inputs. For an image file, the graph takes the pixels and the metadata says how to decode them.</summary>
@@ -200,7 +208,8 @@ internal static class OnnxExporter
         TrainedModelParameters trained,
         string prefix,
         GraphWriter graph,
-        Action<HeadPlan, string> end
+        Action<HeadPlan, string> end,
+        bool withDropout = false
     )
     {
         var plan = trained.Plan;
@@ -225,7 +234,8 @@ internal static class OnnxExporter
                     {
                         Name = name,
                     }
-                    : throw new KeyNotFoundException($"Parameter '{name}' was not found.")
+                    : throw new KeyNotFoundException($"Parameter '{name}' was not found."),
+            withDropout
         );
 
         var joined = inputs.WriteForNetwork(

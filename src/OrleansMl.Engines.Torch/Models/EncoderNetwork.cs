@@ -11,18 +11,20 @@ namespace OrleansMl.Engines.Torch.Models;
 internal sealed class EncoderNetwork : TrainableModel
 {
     private readonly IReadOnlyList<(InputPlan Input, int Feature, GraphModel Graph)> _encoders;
-    private readonly Network _network;
 
     private EncoderNetwork(
         Network network,
         IReadOnlyList<(InputPlan Input, int Feature, GraphModel Graph)> encoders,
         NetworkParameters parameters
     )
-        : base(network.Plan, parameters) => (_network, _encoders) = (network, encoders);
+        : base(network.Plan, parameters) => (Network, _encoders) = (network, encoders);
+
+    /// <summary>The layers after the encoders.</summary>
+    public Network Network { get; }
 
     /// <inheritdoc/>
     public override bool HasDropout =>
-        _network.HasDropout || _encoders.Any(encoder => encoder.Graph.HasDropout);
+        Network.HasDropout || _encoders.Any(encoder => encoder.Graph.HasDropout);
 
     /// <summary>Loads the encoders. All other weights are drawn from the run's seed.</summary>
     public static EncoderNetwork Load(TrainingPlan plan, torch.Device device)
@@ -100,11 +102,11 @@ internal sealed class EncoderNetwork : TrainableModel
 
     /// <inheritdoc/>
     public override torch.Tensor Combine(Batch batch, bool training) =>
-        _network.Combine(Encode(batch, training), training);
+        Network.Combine(Encode(batch, training), training);
 
     /// <inheritdoc/>
     public override IReadOnlyList<torch.Tensor> Heads(torch.Tensor combined, bool training) =>
-        _network.Heads(combined, training);
+        Network.Heads(combined, training);
 
     /// <inheritdoc/>
     public override IInspectedModel Inspect() =>
@@ -116,7 +118,7 @@ internal sealed class EncoderNetwork : TrainableModel
     {
         foreach (var encoder in _encoders)
             encoder.Graph.Dispose();
-        _network.Dispose();
+        Network.Dispose();
         base.Dispose();
     }
 }

@@ -68,15 +68,30 @@ public sealed class TrainingEncoders(
         var start = config.StartFrom is { } from
             ? await FindAsync(from.Model, cancellationToken)
             : null;
-        foreach (var id in start?.Lineage.Encoders ?? [])
+        var inherited = await PinContainedAsync(start, cancellationToken);
+        return
+        [
+            .. pinned,
+            .. inherited.ExceptBy(
+                pinned.Select(encoder => encoder.Version),
+                encoder => encoder.Version
+            ),
+        ];
+    }
+
+    /// <summary>Resolves the encoders that a version contains. The planner reports a deleted one, if it is needed.</summary>
+    internal async Task<IReadOnlyList<PinnedEncoder>> PinContainedAsync(
+        ModelVersionSnapshot? model,
+        CancellationToken cancellationToken
+    )
+    {
+        List<PinnedEncoder> pinned = [];
+        foreach (var id in model?.Lineage.Encoders ?? [])
         {
-            // The planner reports a deleted encoder, if the run needs it.
-            if (
-                !pinned.Exists(encoder => encoder.Version == id)
-                && await FindAsync($"{id}", cancellationToken) is { } version
-            )
+            if (await FindAsync($"{id}", cancellationToken) is { } version)
                 pinned.Add(Pin($"{id}", version));
         }
+
         return pinned;
     }
 

@@ -21,6 +21,29 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         return _leases[^1].Path;
     }
 
+    /// <summary>Fetches a start version.</summary>
+    public async Task<StartInput> FetchAsync(TrainingStart start) =>
+        new StartInput
+        {
+            Version = $"{start.Version}",
+            OnnxPath = await FetchAsync(start.Onnx),
+            WeightsPath = start.Weights == start.Onnx ? "" : await FetchAsync(start.Weights),
+            GraphSignature = start.GraphSignature,
+            Dataset = start.Dataset,
+            TrainedUntil = start.TrainedUntil,
+            IsCrossValidated = start.IsCrossValidated,
+            KeepsInputTypes = start.KeepsInputTypes,
+        };
+
+    /// <summary>Fetches pretrained encoders.</summary>
+    public async Task<IReadOnlyList<EncoderFile>> FetchAsync(IReadOnlyList<PinnedEncoder> encoders)
+    {
+        List<EncoderFile> files = [];
+        foreach (var encoder in encoders)
+            files.Add(new EncoderFile(encoder, await FetchAsync(encoder.Onnx)));
+        return files;
+    }
+
     /// <summary>Fetches the image files of a dataset version.</summary>
     public async Task<IReadOnlyList<LocalImagePack>> FetchImagesAsync(DatasetManifest dataset)
     {
@@ -42,9 +65,6 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
         var paths = new List<string>(dataset.Shards.Count);
         foreach (var shard in dataset.Shards)
             paths.Add(await FetchAsync(shard.Artifact));
-        List<EncoderFile> encoders = [];
-        foreach (var encoder in spec.Encoders ?? [])
-            encoders.Add(new EncoderFile(encoder, await FetchAsync(encoder.Onnx)));
 
         return new AttemptInput
         {
@@ -58,21 +78,8 @@ internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquir
             PrivateRows = spec.DatasetPolicy is null ? null : dataset,
             ShardPaths = paths,
             ImagePacks = await FetchImagesAsync(dataset),
-            Start = spec.Start is { } start
-                ? new StartInput
-                {
-                    Version = $"{start.Version}",
-                    OnnxPath = await FetchAsync(start.Onnx),
-                    WeightsPath =
-                        start.Weights == start.Onnx ? "" : await FetchAsync(start.Weights),
-                    GraphSignature = start.GraphSignature,
-                    Dataset = start.Dataset,
-                    TrainedUntil = start.TrainedUntil,
-                    IsCrossValidated = start.IsCrossValidated,
-                    KeepsInputTypes = start.KeepsInputTypes,
-                }
-                : null,
-            Encoders = encoders,
+            Start = spec.Start is { } start ? await FetchAsync(start) : null,
+            Encoders = await FetchAsync(spec.Encoders ?? []),
             EmbeddingCacheDirectory = services.Directories.Embeddings,
             EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
             ScratchDirectory = scratch,

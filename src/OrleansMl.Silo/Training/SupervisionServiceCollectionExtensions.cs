@@ -1,12 +1,14 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Screening;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Screening;
 using OrleansMl.Services.Training.Sharing;
 using OrleansMl.Services.Work;
@@ -79,6 +81,9 @@ internal static class SupervisionServiceCollectionExtensions
             }
         );
         services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
+        services.AddSingleton<PackageStarts>();
+        services.AddSingleton<IDevicePackages, DevicePackages>();
+        services.AddWork<PackageWork>(PackageRequest.Kind, options => options.Slots = _ => 0);
         services.AddSingleton<CleanedDatasets>();
         services.AddWork<ScreeningJobWork>(ScreeningJob.Kind, options => options.Slots = _ => 0);
         services.AddWork<ScreeningWork>(

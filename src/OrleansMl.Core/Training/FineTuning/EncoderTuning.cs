@@ -109,7 +109,8 @@ internal static class EncoderTuning
         }
     }
 
-    private static InputPlan WithGraph(
+    /// <summary>Adds the encoder's graph to an input. Without <paramref name="training"/>, its weights are frozen.</summary>
+    public static InputPlan WithGraph(
         InputPlan input,
         TrainableGraph source,
         TrainingConfig? training,
@@ -159,7 +160,8 @@ internal static class EncoderTuning
         };
     }
 
-    private static bool KeepsTunedWeights(InputPlan now, InputPlan then)
+    /// <summary>Returns whether an input has all the weights and adapters that an earlier one trained.</summary>
+    public static bool KeepsTunedWeights(InputPlan now, InputPlan then)
     {
         return !Describe(then).Except(Describe(now)).Any();
 
@@ -175,7 +177,8 @@ internal static class EncoderTuning
                 : [];
     }
 
-    private static string SettingOf(GraphPlan graph) =>
+    /// <summary>Names the setting that an encoder was fine-tuned with.</summary>
+    public static string SettingOf(GraphPlan graph) =>
         graph.Adapters is [var first, ..]
             ? $"'lora' (rank {first.Rank}, alpha {first.Scale * first.Rank}, {graph.Adapters.Count} adapters)"
             : "'trainable: true' and no 'lora'";

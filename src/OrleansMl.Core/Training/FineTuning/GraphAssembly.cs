@@ -44,10 +44,17 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
     public static GraphAssembly ForTraining(TrainableGraph source, GraphPlan plan)
     {
         var assembly = ForServing(source, plan);
-        var graph = assembly.Model.Graph;
+        AddAdapters(assembly.Model.Graph, plan.Adapters);
+        assembly.Model.Graph.KeepOnly(assembly.Readouts);
+        return assembly;
+    }
+
+    /// <summary>Adds adapters of zeros to a graph, whose nodes must be sorted afterwards.</summary>
+    public static void AddAdapters(GraphProto graph, IReadOnlyList<LoraAdapter> adapters)
+    {
         var (index, writer) = (new GraphIndex(graph), new GraphWriter(graph));
-        var layers = plan
-            .Adapters.SelectMany(adapter =>
+        var layers = adapters
+            .SelectMany(adapter =>
                 MatrixProducts
                     .With(index, adapter.Matrix.Name)
                     .Select(product =>
@@ -61,9 +68,7 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
             .ToList();
 
         foreach (
-            var factor in plan.Adapters.SelectMany(adapter =>
-                new[] { adapter.Down(), adapter.Up() }
-            )
+            var factor in adapters.SelectMany(adapter => new[] { adapter.Down(), adapter.Up() })
         )
             writer.Weights(factor.Name, factor.Shape, new float[factor.ToSpec().Elements]);
 
@@ -79,9 +84,6 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
             );
             writer.Node("Add", [frozen, correction], output: output);
         }
-
-        graph.KeepOnly(assembly.Readouts);
-        return assembly;
     }
 
     // Only operators that have kept their form since opset 7 are used.

@@ -86,7 +86,8 @@ internal static class GraphColumns
                 : column.Kind is not (ColumnKind.Text or ColumnKind.ImageFile)
         );
 
-    private static FeatureType? TypeOf(DatasetColumn column) =>
+    /// <summary>Returns the type of the feature that passes a column to a graph; null if there is none.</summary>
+    public static FeatureType? TypeOf(DatasetColumn column) =>
         column.Kind switch
         {
             ColumnKind.Number or ColumnKind.Integer => FeatureType.Number,

@@ -20,13 +20,13 @@ internal static class GraphPlanner
         ModelStart start
     )
     {
-        var (source, reading) = (start.Graph!.Source, columns.Reading);
+        var reading = columns.Reading;
         CheckSettings(config, start, reading);
         if (reading.Failed)
             return null;
 
         List<string> notes = [];
-        var inputPlanner = new GraphInputPlanner(config, columns, start.Graph, notes);
+        var inputPlanner = new GraphInputPlanner(config, columns, start.Graph!, notes);
         if (inputPlanner.Plan() is not { } inputs)
             return null;
 
@@ -34,7 +34,7 @@ internal static class GraphPlanner
             config,
             columns,
             start,
-            new GraphReadouts(start.Graph, inputs, reading),
+            new GraphReadouts(start.Graph!, inputs, reading),
             notes
         );
         List<PlannedHead> heads =
@@ -43,13 +43,29 @@ internal static class GraphPlanner
                 (output, i) => headPlanner.Plan(output, $"output_features[{i}]")
             ),
         ];
-        if (reading.Failed || !CheckConnections(config, start, inputs, heads, reading))
+        return reading.Failed
+            ? null
+            : Connect(config, start, (inputPlanner.Features, inputs), heads, reading, notes);
+    }
+
+    /// <summary>Completes <see cref="Plan"/> for inputs and heads that are already known.</summary>
+    public static (ModelPlan Model, ModelPlan Reused, IReadOnlyList<string> Notes)? Connect(
+        TrainingConfig config,
+        ModelStart start,
+        (IReadOnlyList<InputPlan> Features, IReadOnlyList<GraphInput> Inputs) bound,
+        List<PlannedHead> heads,
+        PlanReading reading,
+        List<string> notes
+    )
+    {
+        var (source, inputs) = (start.Graph!.Source, bound.Inputs);
+        if (!CheckConnections(config, start, inputs, heads, reading))
             return null;
 
         var graph = new GraphPlan(inputs, [.. heads.Select(head => head.Source)], [], [])
         {
             IsRowByRow = source.Model.Graph.Input.Any(input =>
-                input.Shape() is [1, ..] && inputs.Any(bound => bound.Fills(input.Name))
+                input.Shape() is [1, ..] && inputs.Any(each => each.Fills(input.Name))
             ),
             Cut = config.StartFrom!.Cut ?? start.Plan.Graph?.Cut,
         };
@@ -61,7 +77,7 @@ internal static class GraphPlanner
             reading
         );
         var model = new ModelPlan(
-            inputPlanner.Features,
+            bound.Features,
             [],
             graph.Readouts().Sum(readout => readout.Width),
             [.. heads.Select(head => head.Head)]

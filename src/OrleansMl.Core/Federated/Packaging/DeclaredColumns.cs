@@ -1,0 +1,272 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.FineTuning;
+
+namespace OrleansMl.Core.Federated.Packaging;
+
+/// <summary>Describes the devices' examples as a dataset without rows, so that an imported model is planned as for a training run.</summary>
+internal sealed class DeclaredColumns
+{
+    /// <summary>The length at which an input of variable length is planned and tested.</summary>
+    private const int SampleLength = 32;
+
+    private const int MaxValues = 1 << 24;
+    private const int MaxTags = 1_000;
+    private const char TagSeparator = ';';
+    private const int RowsPerClass = 2;
+
+    private readonly Dictionary<
+        string,
+        (DatasetColumn Column, IReadOnlyList<string> Values)
+    > _columns = [];
+    private readonly PlanReading _reading;
+
+    /// <summary>Reads a job's declarations, and reports those that do not fit the version.</summary>
+    public DeclaredColumns(ModelStart start, ModelTuning tuning, PlanReading reading)
+    {
+        _reading = reading;
+        var signature = start.Graph!.Signature;
+        if (start.Plan.Graph is null)
+            AddImportedInputs(signature, tuning.Inputs);
+        foreach (var input in start.Plan.Inputs)
+            AddInput(input.Name, input.Source!);
+
+        foreach (var (i, output) in tuning.Outputs.Index())
+            AddOutput(output, $"output_features[{i}]", signature);
+    }
+
+    /// <summary>The input features.</summary>
+    public List<InputFeatureConfig> Inputs { get; } = [];
+
+    /// <summary>The output features.</summary>
+    public List<OutputFeatureConfig> Outputs { get; } = [];
+
+    /// <summary>Returns the columns, with statistics that scale nothing and in which all classes are equally frequent.</summary>
+    public DatasetManifest ToDataset()
+    {
+        var statistics = _columns.Values.Select(each => new ColumnStatistics
+        {
+            Column = each.Column.Name,
+            Count = int.MaxValue,
+            Values =
+            [
+                .. each.Values.Select(value => new ValueCount
+                {
+                    Value = value,
+                    Count = RowsPerClass,
+                }),
+            ],
+        });
+        return PackageJob.NoDataset with
+        {
+            Schema = [.. _columns.Values.Select(each => each.Column)],
+            Statistics =
+            [
+                new SplitStatistics
+                {
+                    Split = "train",
+                    Rows = int.MaxValue,
+                    Columns = [.. statistics],
+                },
+            ],
+        };
+    }
+
+    private void AddImportedInputs(
+        ModelSignature signature,
+        IReadOnlyList<DeclaredInput> declarations
+    )
+    {
+        var tensors = signature.Inputs.Where(input => !input.Optional).ToList();
+        var declared = declarations.ToLookup(input => input.Name);
+        foreach (
+            var unknown in declared.Where(same =>
+                same.Skip(1).Any() || !tensors.Exists(tensor => tensor.Name == same.Key)
+            )
+        )
+            _reading.ReportKey(
+                "input_features",
+                $"expected each of the model's inputs ({GraphText.Names(tensors.Select(tensor => tensor.Name))}) at most once, got '{unknown.Key}'."
+            );
+
+        foreach (var tensor in tensors)
+        {
+            if (tensor.Columns is null || declared.Contains(tensor.Name))
+            {
+                AddInput(tensor.Name, ColumnOf(tensor, declared[tensor.Name].FirstOrDefault()));
+                continue;
+            }
+
+            foreach (var name in tensor.Columns)
+                AddInput(name, new DatasetColumn { Name = name, Kind = ColumnKind.Number });
+        }
+    }
+
+    private DatasetColumn ColumnOf(TensorSignature tensor, DeclaredInput? declared)
+    {
+        var column = new DatasetColumn
+        {
+            Name = declared?.Column ?? tensor.Column ?? tensor.Name,
+            Kind = tensor.Preprocessed ? tensor.Kind!.Value : ColumnKind.Vector,
+        };
+        if (tensor.Preprocessed)
+            return
+                declared is null
+                || (declared.Shape.Count == 0 && declared.Type == GraphColumns.TypeOf(column))
+                ? column
+                : Reject(
+                    $"has its own preprocessing; expected the type {(column.Kind is ColumnKind.Text ? "text" : "image")} and no shape."
+                );
+
+        if (declared?.Type is FeatureType.Text)
+            return Reject(
+                "takes no text; import the model with its tokenizer, or supply token IDs as a vector."
+            );
+
+        List<long> row = [.. tensor.Shape.Skip(1)];
+        var given = declared?.Shape is [_, ..] sides
+            ? sides.Select(side => (long)side).ToList()
+            : null;
+        var isImage = declared?.Type is FeatureType.Image;
+        var shape =
+            given
+            ?? (
+                isImage ? ImageShapeOf(row) : row.ConvertAll(side => side < 0 ? SampleLength : side)
+            );
+        if (isImage && shape is not [> 0, > 0, > 0])
+            return Reject(
+                $"has the shape {GraphText.Shape(row)}; give its images' shape as [height, width, channels]."
+            );
+        if (!isImage && row.Count(side => side < 0) > 1)
+            return Reject(
+                $"has the shape {GraphText.Shape(row)}, but a vector may have only one variable dimension; export it with fixed sizes, or declare it with type: image and a shape."
+            );
+
+        var values = shape.Aggregate(1.0, (product, side) => product * side);
+        if (values > MaxValues)
+            return Reject(
+                $"has {values:N0} values per example, but at most {MaxValues:N0} are allowed."
+            );
+
+        return isImage
+                ? column with
+                {
+                    Kind = ColumnKind.Image,
+                    Shape = shape.ConvertAll(side => (int)side),
+                }
+            : values == 1 && !row.Contains(-1) ? column with { Kind = ColumnKind.Number }
+            : column with { Shape = [(int)values] };
+
+        DatasetColumn Reject(string problem)
+        {
+            _reading.ReportKey("input_features", $"the input '{tensor.Name}' {problem}");
+            return column;
+        }
+    }
+
+    private static List<long> ImageShapeOf(List<long> row) =>
+        row switch
+        {
+            [(1 or 3) and var channels, var height, var width] => [height, width, channels],
+            [_, _, 1 or 3] => row,
+            [var height, var width] => [height, width, 1],
+            _ => [],
+        };
+
+    private void AddInput(string name, DatasetColumn column)
+    {
+        _columns.TryAdd(column.Name, (column, []));
+        Inputs.Add(
+            new InputFeatureConfig
+            {
+                Name = name,
+                Column = column.Name,
+                Type = GraphColumns.TypeOf(column)!.Value,
+            }
+        );
+    }
+
+    private void AddOutput(DeclaredOutput output, string path, ModelSignature signature)
+    {
+        var (type, name) = (output.Type, output.Column ?? output.Name);
+        IReadOnlyList<string> classes = type switch
+        {
+            FeatureType.Number => [],
+            FeatureType.Binary => ["false", "true"],
+            _ => output.Classes.Count > 0 ? output.Classes : signature.ClassLabels,
+        };
+        if (FindProblem(type, classes) is { } problem)
+            _reading.ReportKey(path, "classes", problem);
+
+        var kind = type switch
+        {
+            FeatureType.Number => ColumnKind.Number,
+            FeatureType.Binary => ColumnKind.Boolean,
+            not FeatureType.Tags
+                when classes.All(label =>
+                    long.TryParse(label, out var number) && $"{number}" == label
+                ) => ColumnKind.Integer,
+            _ => ColumnKind.Text,
+        };
+        var taken = Outputs
+            .SelectMany(other => ModelOutputs.ReservedNames(other.Name))
+            .Concat(Inputs.Select(input => input.Name));
+        if (
+            !_columns.TryAdd(name, (new DatasetColumn { Name = name, Kind = kind }, classes))
+            || taken.Intersect(ModelOutputs.ReservedNames(output.Name)).Any()
+        )
+            _reading.ReportKey(
+                path,
+                "name",
+                $"another input or output already uses the name '{output.Name}' or the column '{name}'."
+            );
+
+        Outputs.Add(
+            new OutputFeatureConfig
+            {
+                Name = output.Name,
+                Column = name,
+                Type = type,
+                Order = type is FeatureType.Ordinal ? classes : [],
+                Loss = type switch
+                {
+                    FeatureType.Number => new NumberLoss(),
+                    FeatureType.Binary or FeatureType.Tags => new BinaryLoss(),
+                    _ => new CategoryLoss(),
+                },
+                Preprocessing =
+                    type is FeatureType.Tags
+                        ? new TagPreprocessing
+                        {
+                            Separator = $"{TagSeparator}",
+                            MaxValues = MaxTags,
+                        }
+                        : new TargetPreprocessing { Scaling = ScalingKind.None },
+            }
+        );
+    }
+
+    private static string? FindProblem(FeatureType type, IReadOnlyList<string> classes)
+    {
+        if (type is not FeatureType.Number && classes.Count < 2)
+            return "the model has no class labels, and the cluster cannot see the devices' examples; list the classes.";
+        if (
+            classes.CountBy(label => label).FirstOrDefault(label => label.Value > 1).Key is
+            { } repeated
+        )
+            return $"'{repeated}' is listed twice.";
+        if (type is not FeatureType.Tags)
+            return null;
+
+        if (classes.Count > MaxTags)
+            return $"expected at most {MaxTags:N0} tags, got {classes.Count:N0}.";
+        return classes.FirstOrDefault(tag => !TagTexts.Has(tag, TagSeparator, tag)) is { } invalid
+            ? $"expected tags without '{TagSeparator}' and without surrounding spaces, quotes or brackets, got '{invalid}'."
+            : null;
+    }
+}

@@ -1,0 +1,111 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.FineTuning;
+
+namespace OrleansMl.Core.Federated.Packaging;
+
+/// <summary>Decides how devices train an imported or fine-tuned ONNX graph.</summary>
+internal static class GraphTuning
+{
+    /// <summary>Returns the model, the same with only the heads that the start version has, and notes; null when errors were reported.</summary>
+    public static (ModelPlan Model, ModelPlan Reused, IReadOnlyList<string> Notes)? Plan(
+        TrainingConfig config,
+        ModelStart start,
+        ModelTuning tuning,
+        PlanReading reading
+    )
+    {
+        var planned =
+            tuning.Outputs.Count > 0
+                ? WithDeclaredOutputs(config, start, tuning, reading)
+                : WithEarlierOutputs(config, start, reading);
+        if (planned is not var (model, reused, notes))
+            return null;
+
+        if (tuning is { Outputs.Count: 0, Rates.Count: 0, Lora: null })
+            model = WithEarlierWeights(model, start.Plan);
+
+        // The first note counts the parameters, which the package does itself.
+        return (
+            model,
+            reused,
+            [
+                .. notes
+                    .Skip(1)
+                    .Select(note =>
+                        note.Replace("start_from.", "model.", StringComparison.Ordinal)
+                    ),
+            ]
+        );
+    }
+
+    private static (ModelPlan, ModelPlan, IReadOnlyList<string>)? WithDeclaredOutputs(
+        TrainingConfig config,
+        ModelStart start,
+        ModelTuning tuning,
+        PlanReading reading
+    )
+    {
+        var signature = start.Graph!.Signature;
+        var declared = new DeclaredColumns(start, tuning, reading);
+        if (reading.Failed)
+            return null;
+
+        // Scores without labels belong to the classes in the order in which the job lists them.
+        if (signature.ClassLabels.Count == 0 && tuning.Outputs is [var only])
+            start = start with
+            {
+                Graph = start.Graph with
+                {
+                    Signature = signature with { ClassLabels = only.Classes },
+                },
+            };
+
+        return GraphPlanner.Plan(
+            config with
+            {
+                InputFeatures = config.InputFeatures with { Listed = declared.Inputs },
+                Outputs = declared.Outputs,
+            },
+            new PlannedColumns(declared.ToDataset(), reading),
+            start
+        );
+    }
+
+    private static (ModelPlan, ModelPlan, IReadOnlyList<string>)? WithEarlierOutputs(
+        TrainingConfig config,
+        ModelStart start,
+        PlanReading reading
+    )
+    {
+        var earlier = start.Plan.Graph!;
+        var heads = start.Plan.Heads.Zip(
+            earlier.Heads,
+            (head, source) =>
+                new PlannedHead(head with { Layers = [] }, earlier.ScoresOf(head, source), head)
+        );
+        return GraphPlanner.Connect(
+            config,
+            start,
+            (start.Plan.Inputs, earlier.Inputs),
+            [.. heads],
+            reading,
+            []
+        );
+    }
+
+    /// <summary>Selects what the start version trained. Its heads are now part of the graph, and its merged adapters start again at zero.</summary>
+    private static ModelPlan WithEarlierWeights(ModelPlan model, ModelPlan earlier)
+    {
+        var trained = ParameterNames.Of(earlier).Select(tensor => tensor.Name).ToHashSet();
+        var weights = earlier.Graph!.Weights.UnionBy(
+            model.Graph!.Weights.Where(weight => trained.Contains(weight.Name)),
+            weight => weight.Name
+        );
+        return model with
+        {
+            Graph = model.Graph with { Weights = [.. weights], Adapters = earlier.Graph.Adapters },
+        };
+    }
+}

@@ -1,0 +1,285 @@
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Graphs;
+using OrleansMl.Core.Graphs.Gradients;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Engines.Torch.Continuing;
+using OrleansMl.Engines.Torch.Export;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Packaging;
+
+/// <summary>Derives and verifies the files that a federated job's devices train with.</summary>
+internal sealed class PackageBuilder
+{
+    private const int SampleRows = 5;
+    private const int SampleTokens = 12;
+
+    /// <summary>The memory of ONNX Runtime itself and of its sessions' graphs.</summary>
+    private const long RuntimeBytes = 48 << 20;
+
+    /// <summary>A device holds a frozen tensor as it is stored, and packed for the forward and the backward pass.</summary>
+    private const int FrozenCopies = 3;
+
+    /// <summary>A device holds a trained tensor's downloaded and current values, its gradient, the update and their encodings.</summary>
+    private const int TrainedCopies = 8;
+
+    private readonly PackagePlan _plan;
+    private readonly ReferenceModel _reference;
+    private readonly PackageFolder _folder;
+    private readonly ServedTemplate _template;
+    private readonly LossGraph _forward;
+    private readonly FrozenTensors _frozen;
+    private readonly PackageGraphs _graphs;
+    private readonly IReadOnlyList<NamedParameter> _weights;
+    private readonly IReadOnlyList<InferenceTensor> _weightInputs;
+
+    private PackageBuilder(
+        PackagePlan plan,
+        ReferenceModel reference,
+        PackageFolder folder,
+        IGraphRunner runner,
+        Action pulse
+    )
+    {
+        (_plan, _reference, _folder) = (plan, reference, folder);
+        _template = new ServedTemplate(plan, reference.InitialValues);
+        _forward = new LossGraph(plan, _template.Build(withDropout: true), reference.InitialValues);
+        _frozen = new FrozenTensors(_forward.Model, folder.Store);
+        _graphs = new PackageGraphs(folder, _frozen, runner, pulse);
+        _weights =
+        [
+            .. reference.InitialValues.IntersectBy(
+                plan.Parameters.Concat(plan.Statistics),
+                tensor => tensor.Name
+            ),
+        ];
+        _weightInputs = PackageGraphs.ToInputs(_weights);
+    }
+
+    /// <summary>Writes the files of an attempt's <see cref="AttemptInput.Package"/>.</summary>
+    /// <exception cref="InvalidInputException">Devices cannot train the version.</exception>
+    public static void Run(AttemptInput attempt, IGraphRunner runner, ITrainingObserver observer)
+    {
+        torch.set_num_threads(attempt.Threads);
+        var (job, start) = (attempt.Package!, attempt.Start!);
+        var tuning = ModelTuning.FromJson(job.Tuning);
+        var plan = PackagePlanner.Plan(
+            StartWeights.Read(start)!,
+            [.. attempt.Encoders.Select(file => file with { Open = File.OpenRead })],
+            tuning,
+            job.Seed
+        );
+
+        try
+        {
+            using var reference = new ReferenceModel(plan, start);
+            var package = new PackageBuilder(
+                plan,
+                reference,
+                new PackageFolder(job.Folder),
+                runner,
+                Pulse
+            ).Build(start);
+            File.WriteAllBytes(
+                Path.Combine(job.Folder, PackageJob.ResultFile),
+                JsonSerializer.SerializeToUtf8Bytes(
+                    package with
+                    {
+                        HasNewOutputs = tuning.Outputs.Count > 0,
+                    },
+                    ContractsJson.Options
+                )
+            );
+        }
+        catch (InvalidDataException error)
+        {
+            throw PackagePlanner.Reject(plan.Start, error);
+        }
+
+        void Pulse()
+        {
+            observer.Stop.ThrowIfCancellationRequested();
+            observer.OnActivity();
+        }
+    }
+
+    private DevicePackage Build(StartInput start)
+    {
+        var shapes = new ForwardShapes(_plan, _forward, _graphs, _weightInputs);
+        var bytesPerExample = shapes.EstimateBytesPerExample();
+
+        // A device's last batch may have a single example.
+        var batch = WithEmbeddings(SampleBatch.Of(_plan, _forward, SampleRows, SampleTokens));
+        SampleBatch[] samples = [batch, batch.Last()];
+        var features = shapes.FindFrozenFeatures() is [_, ..] tensors
+            ? _forward.Detach(tensors)
+            : null;
+        if (features is not null)
+            samples =
+            [
+                .. samples.Zip(
+                    _graphs.RunEach(features, samples.Select(sample => sample.Tensors)),
+                    (sample, outputs) => sample with { Features = outputs }
+                ),
+            ];
+
+        var (inference, evaluation) = (_forward.Inference(), _forward.Evaluation());
+        RequireIndependentRows(_graphs.RunEach(inference, samples.Select(InputsOf)));
+        var training = Differentiate(samples[0]);
+        RequireFinite(_graphs.RunEach(training, samples.Select(InputsOf)));
+        RequireFinite(_graphs.RunEach(evaluation, samples.Select(InputsOf)));
+
+        var manifest = new DeviceManifest
+        {
+            Training = _graphs.Store(training),
+            Evaluation = _graphs.Store(evaluation),
+            Inference = _graphs.Store(inference),
+            Features = features is null ? null : _graphs.Store(features),
+            Frozen = _frozen.Files,
+            Parameters = _plan.Parameters,
+            Statistics = _plan.Statistics,
+            Inputs = [.. _forward.Columns.Select(WithTokenizer)],
+            Targets =
+            [
+                .. _plan
+                    .Model.Heads.Select(LossExporter.TargetOf)
+                    .DistinctBy(target => target.Tensor),
+            ],
+        };
+        return Complete(
+            manifest,
+            [.. new[] { training, evaluation, inference, features }.OfType<OnnxModel>()],
+            start,
+            bytesPerExample
+        );
+    }
+
+    private DevicePackage Complete(
+        DeviceManifest manifest,
+        List<OnnxModel> graphs,
+        StartInput start,
+        long bytesPerExample
+    )
+    {
+        var file = _folder.Store(stream =>
+            JsonSerializer.Serialize(stream, manifest, ContractsJson.Options)
+        );
+        var weights = _folder.Store(_weights);
+        var operators = graphs
+            .SelectMany(model => model.Graph.Node)
+            .SelectMany(OnnxNodes.WithNested)
+            .Select(node =>
+                node.Domain is "" or "ai.onnx" ? node.OpType : $"{node.Domain}.{node.OpType}"
+            );
+
+        return new DevicePackage
+        {
+            Manifest = file,
+            Files = [file, .. manifest.Files()],
+            Weights = weights.Sha256,
+            AllWeights = _folder.Store(_reference.InitialValues).Sha256,
+            Onnx = _folder.Store(stream => _template.Write(start, stream)).Sha256,
+            Signature = PlanSignature.Of(_plan.Model),
+            Notes = _plan.Training.Notes,
+            Opset = (int)graphs.Max(model => model.Opset),
+            Operators = [.. operators.Distinct().Order(StringComparer.Ordinal)],
+            FixedBytes =
+                RuntimeBytes
+                + (FrozenCopies * manifest.Files().Sum(each => each.Bytes))
+                + (TrainedCopies * weights.Bytes),
+            BytesPerExample = bytesPerExample,
+            Means = [.. _plan.Statistics.Except(_forward.Variances)],
+            Variances = _forward.Variances,
+        };
+    }
+
+    // The two runtimes draw different masks, so they are compared without dropout.
+    private OnnxModel Differentiate(SampleBatch sample)
+    {
+        var exact = _forward.Training(Probe, dropout: false);
+        GradientCheck.Run(
+            _weights,
+            weights => _reference.Step(sample, weights),
+            weights => _graphs.Run(exact, [.. sample.Tensors, .. PackageGraphs.ToInputs(weights)])
+        );
+        return _forward.HasDropout ? _forward.Training(Probe, dropout: true) : exact;
+
+        IReadOnlyList<ProbedTensor> Probe(OnnxModel graph) =>
+            _graphs.Probe(graph, InputsOf(sample));
+    }
+
+    private SampleBatch WithEmbeddings(SampleBatch sample)
+    {
+        var inputs = _plan
+            .Model.Inputs.Where(input => input.FindFrozenEncoder() is not null)
+            .ToDictionary(
+                input => ServedTensors.InEncoder(input, Encoders.Output),
+                input => input.Name
+            );
+        return inputs.Count == 0
+            ? sample
+            : sample with
+            {
+                Embeddings = _graphs
+                    .Run(_forward.Select(inputs.Keys), sample.Tensors)
+                    .ToDictionary(output => inputs[output.Key], output => output.Value),
+            };
+    }
+
+    private DeviceInput WithTokenizer(ExampleColumn column) =>
+        column.Tokenizer is { Json: var json }
+            ? column.Input with
+            {
+                Tokenizer = _folder.Store(stream => stream.Write(Encoding.UTF8.GetBytes(json))),
+            }
+            : column.Input;
+
+    private IReadOnlyList<InferenceTensor> InputsOf(SampleBatch sample) =>
+        [.. sample.Tensors, .. _weightInputs];
+
+    private static void RequireFinite(IReadOnlyList<IReadOnlyList<InferenceTensor>> results)
+    {
+        if (
+            results
+                .SelectMany(outputs => outputs)
+                .FirstOrDefault(output =>
+                    !Array.TrueForAll(PackageGraphs.FloatsOf(output), float.IsFinite)
+                ) is
+            { } invalid
+        )
+            throw new InvalidDataException(
+                $"'{invalid.Name}' is NaN or infinite for synthetic examples"
+            );
+    }
+
+    private static void RequireIndependentRows(
+        IReadOnlyList<IReadOnlyList<InferenceTensor>> predictions
+    )
+    {
+        foreach (
+            var (batch, single) in predictions[0]
+                .Zip(predictions[1])
+                .Where(pair => pair.First.Datatype == "FP32")
+        )
+        {
+            var (all, one) = (PackageGraphs.FloatsOf(batch), PackageGraphs.FloatsOf(single));
+            var allowed = 1e-3 * Math.Max(all.Max(Math.Abs), 1e-3);
+            if (
+                all.Length != SampleRows * one.Length
+                || all.TakeLast(one.Length)
+                    .Zip(one)
+                    .Any(pair => Math.Abs(pair.First - pair.Second) > allowed)
+            )
+                throw new InvalidDataException(
+                    $"its output '{batch.Name}' for an example depends on the other examples of the batch. Its inputs must have the batch as their first dimension, as with batch_first=True in PyTorch"
+                );
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Trust;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Federated.Packaging;
+
+/// <summary>Builds a job's package as a task on a compute slot, which survives the silo that waits for it.</summary>
+internal sealed class DevicePackages(
+    IGrainFactory grains,
+    PackageStarts starts,
+    IArtifactStore store,
+    IProjects projects,
+    TimeProvider time
+) : IDevicePackages
+{
+    private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
+
+    public Task CheckAsync(
+        ModelVersionId start,
+        string? tuning,
+        CancellationToken cancellationToken
+    ) => starts.PlanAsync(new PackageRequest(start, tuning), cancellationToken);
+
+    public async Task<DevicePackage> BuildAsync(
+        string job,
+        ModelVersionId start,
+        string? tuning,
+        long seed,
+        CancellationToken cancellationToken
+    )
+    {
+        var (task, spec) = TaskOf(job, new PackageRequest(start, tuning, seed));
+        if (await task.GetAsync(cancellationToken) is { Phase: WorkPhase.Failed })
+            await AwaitedWork.StartAsync(task.ResumeAsync, cancellationToken);
+
+        var ended = await AwaitedWork.DoAsync(task, spec, time, cancellationToken);
+        if (ended.Phase is not WorkPhase.Succeeded)
+            throw new InvalidInputException(
+                $"The task {ended.Id}, which derives the training graph, {(ended.Error is { } error ? $"failed: {error}" : "was cancelled.")}"
+            );
+
+        await using var json = await store.OpenReadAsync(
+            ended.Files.First(file => file.Name == PackageJob.ResultFile).Artifact,
+            range: null,
+            cancellationToken
+        );
+        return (
+            await JsonSerializer.DeserializeAsync<DevicePackage>(
+                json,
+                ContractsJson.Options,
+                cancellationToken
+            )
+        )!;
+    }
+
+    public Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed) =>
+        AwaitedWork.CancelAsync(TaskOf(job, new PackageRequest(start, tuning, seed)).Task, time);
+
+    private (IWorkGrain Task, WorkSpec Spec) TaskOf(string job, PackageRequest request)
+    {
+        var spec = new WorkSpec
+        {
+            Kind = PackageRequest.Kind,
+            Document = JsonSerializer.Serialize(request, ContractsJson.Options),
+            Needs = new WorkNeeds { Accelerator = Accelerators.Cpu },
+            KeepFor = Retention,
+            SubmittedBy = $"federated/{job}",
+        };
+        var id = projects.Qualify(
+            projects.OwnerOf(job),
+            $"package-{Derivations.HashOf(job, spec.Document)[..24]}"
+        );
+        return (grains.GetGrain<IWorkGrain>(id), spec);
+    }
+}

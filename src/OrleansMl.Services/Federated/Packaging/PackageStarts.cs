@@ -1,0 +1,57 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Services.Training;
+
+namespace OrleansMl.Services.Federated.Packaging;
+
+/// <summary>Finds the files of a job's start version, and plans with them.</summary>
+internal sealed class PackageStarts(
+    IGrainFactory grains,
+    TrainingStarts starts,
+    TrainingEncoders encoders
+)
+{
+    /// <summary>Plans a job's model, and returns what a worker needs to do the same.</summary>
+    /// <exception cref="InvalidInputException">Devices cannot train the version.</exception>
+    public async Task<(TrainingStart Start, IReadOnlyList<PinnedEncoder> Encoders)> PlanAsync(
+        PackageRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var version = await FindAsync(request.Start, cancellationToken);
+        if (version.Lineage.QuantizedFrom is { } original)
+            throw new InvalidInputException(
+                $"{version.Id} is quantized and cannot be trained. Start from its original, {original}."
+            );
+
+        var pinned = await encoders.PinContainedAsync(version, cancellationToken);
+        var (start, _) = await encoders.UseAsync(
+            pinned,
+            files =>
+                starts.FindAsync(
+                    $"{request.Start}",
+                    model =>
+                        PackagePlanner.Plan(
+                            model,
+                            files,
+                            ModelTuning.FromJson(request.Tuning),
+                            request.Seed
+                        ),
+                    cancellationToken
+                ),
+            cancellationToken
+        );
+        return (start, pinned);
+    }
+
+    /// <summary>Returns a version's record.</summary>
+    public async Task<ModelVersionSnapshot> FindAsync(
+        ModelVersionId id,
+        CancellationToken cancellationToken
+    ) =>
+        await grains.GetGrain<IModelGrain>(id.Name).GetVersionAsync(id.Version, cancellationToken)
+        ?? throw new NotFoundException($"Model version {id} was not found.");
+}
