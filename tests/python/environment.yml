@@ -14,6 +14,11 @@ dependencies:
   # the client
   - pandas=2.3
   - pyarrow=23.0
+  # devices
+  - cryptography
+  - pillow
+  - safetensors
+  - tokenizers
   # models and their converters
   - catboost=1.2
   - lightgbm=4.7

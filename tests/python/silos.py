@@ -19,6 +19,8 @@ SETTINGS = {
     "Silo:Slots": "cpu:0,cpu:1",
     "Code:Enabled": "true",
     "Code:Environments:default:Python": sys.executable,
+    "OrleansMl:Federated:Devices:CheckInsPerSecond": "100",
+    "OrleansMl:Federated:Devices:IdleSeconds": "1",
     "OrleansMl:Reports:Automatic": "false",
 }
 

@@ -21,9 +21,11 @@ T = TypeVar("T")
 Json = dict[str, Any]
 
 DEFAULT_URL = "http://127.0.0.1:8080"
+DEVICE_ROUTES = "/fl/v1/"
 TRANSFER_TIMEOUT = 3600.0
 
 _LONGEST_DELAY = 30.0
+_NO_SILO_ADVICE = " Start a silo with 'oml up', or set OML_URL to its address."
 _PAGE_SIZE = 200
 _TRANSIENT = {408, 429, 502, 503, 504}
 _ERRORS: dict[int, type[errors.OrleansMlError]] = {
@@ -120,16 +122,16 @@ class Transport:
                 with rejected:
                     error = _error_of(rejected, url)
                 asked = rejected.headers.get("Retry-After", "")
-                delay = max(delay, int(asked)) if asked.isdecimal() else delay
+                error.retry_after = int(asked) if asked.isdecimal() else None
+                delay = max(delay, error.retry_after or 0)
                 if rejected.code == 503 and delay > 2 * _LONGEST_DELAY and attempt + 1 < len(urls):
                     # A silo's long Retry-After says nothing about the other silos.
                     delay = 0.0
                 is_transient = rejected.code in _TRANSIENT and delay <= 2 * _LONGEST_DELAY
             except (urllib.error.URLError, ConnectionError, TimeoutError, http.client.HTTPException) as broken:
                 reason = getattr(broken, "reason", broken)
-                error = errors.UnavailableError(
-                    f"No response from {url}: {reason}. Start a silo with 'oml up', or set OML_URL to its address."
-                )
+                advice = "" if path.startswith(DEVICE_ROUTES) else _NO_SILO_ADVICE
+                error = errors.UnavailableError(f"No response from {url}: {reason}.{advice}")
                 is_transient = not isinstance(reason, ssl.SSLCertVerificationError)
 
             if not is_transient or attempt >= self._retries:
@@ -181,6 +183,6 @@ def _error_of(response: urllib.error.HTTPError, url: str) -> errors.OrleansMlErr
     lines = [message, *(f"  {detail}" for detail in details if detail not in message)]
     if body.get("traceId"):
         lines.append(f"Trace ID in the silo's log: {body['traceId']}")
-    if response.code == 401:
+    if response.code == 401 and DEVICE_ROUTES not in response.url:
         lines.append("Set OML_API_KEY, or pass the key to orleansml.Client(url, key).")
     return kind("\n".join(lines), code, response.code)

@@ -10,6 +10,8 @@ class OrleansMlError(Exception):
         super().__init__(message)
         self.code = code
         self.status = status
+        self.retry_after: int | None = None
+        """The seconds that the cluster asks the caller to wait."""
 
 
 class InvalidInputError(OrleansMlError, ValueError):

@@ -1,0 +1,133 @@
+"""The requests of docs/reference/device-protocol.md."""
+
+import hashlib
+import json
+import secrets
+from collections.abc import Mapping, Sequence
+from functools import partial
+from http import HTTPStatus
+from http.client import HTTPMessage, HTTPResponse
+from typing import NamedTuple
+
+from .._bodies import Body, json_body
+from .._transport import DEVICE_ROUTES, Json, Transport
+from ..errors import AuthenticationError, OrleansMlError, UnavailableError
+from ._interruption import Interruption
+from ._store import Store
+
+PART_BYTES = 4 << 20
+
+_TIMEOUT_SECONDS = 120.0
+_MAX_UPLOAD_RESTARTS = 5
+
+
+class Response(NamedTuple):
+    status: int
+    headers: HTTPMessage
+    content: bytes
+
+    @classmethod
+    def read(cls, response: HTTPResponse) -> "Response":
+        return cls(response.status, response.headers, response.read())
+
+    def json(self) -> Json:
+        try:
+            return dict(json.loads(self.content))
+        except ValueError:
+            # A captive portal answers every request with its own page.
+            raise UnavailableError("The response is not JSON. Is the address that of an OrleansMl gateway?") from None
+
+
+def binary_body(content: bytes) -> Body:
+    return Body("application/octet-stream", [content])
+
+
+class Connection:
+    def __init__(self, urls: Sequence[str], store: Store, token: str | None, labels: Mapping[str, str]) -> None:
+        self.interruption = Interruption()
+        self._urls = list(urls)
+        self._store = store
+        self._enrolment_token = token or ""
+        self._labels = dict(labels)
+
+    def registration(self) -> Json:
+        stored: Json | None = self._store.read_json("registration")
+        return stored if stored and stored["labels"] == self._labels else self._register()
+
+    def call(
+        self, method: str, path: str, body: Body | None = None, headers: Mapping[str, str] | None = None
+    ) -> Response:
+        token = self.registration()["token"]
+        try:
+            return self._send(token, method, path, body, headers)
+        except AuthenticationError:
+            return self._send(self._register()["token"], method, path, body, headers)
+
+    def await_step(self, task: str, step: str) -> bytes:
+        while True:
+            response = self.call("GET", f"tasks/{task}/steps/{step}")
+            if response.status != HTTPStatus.ACCEPTED:
+                return response.content
+
+    def upload(self, task: str, update: bytes) -> None:
+        path = f"tasks/{task}/update?sha256={hashlib.sha256(update).hexdigest()}"
+        if len(update) <= PART_BYTES:
+            self.call("PUT", path, binary_body(update)).json()
+            return
+
+        for _ in range(_MAX_UPLOAD_RESTARTS):
+            try:
+                self._upload_parts(path, update)
+                return
+            except OrleansMlError as error:
+                if error.status != HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE:
+                    raise
+
+        # A load balancer is spreading the parts over several silos.
+        self.call("PUT", path, binary_body(update)).json()
+
+    def _upload_parts(self, path: str, update: bytes) -> None:
+        response = self.call("HEAD", path)
+        while True:
+            start = int(response.headers.get("OML-Received", 0))
+            part = update[start : start + PART_BYTES]
+            span = f"{start}-{start + len(part) - 1}" if part else "*"
+            response = self.call("PUT", path, binary_body(part), {"Content-Range": f"bytes {span}/{len(update)}"})
+            if response.json().get("accepted"):
+                return
+
+    def _register(self) -> Json:
+        if not self._store.has("secret"):
+            self._store.write("secret", secrets.token_urlsafe(32).encode())
+        body = json_body({"secret": self._store.read("secret").decode(), "labels": self._labels})
+
+        try:
+            response = self._send(self._enrolment_token, "POST", "devices", body, None)
+        except AuthenticationError:
+            if not self._store.has("registration"):
+                raise
+            # A known device outlives its enrolment token.
+            response = self._send("", "POST", "devices", body, None)
+
+        registration = response.json() | {"labels": self._labels}
+        self._store.write_json("registration", registration)
+        return registration
+
+    def _send(
+        self, token: str, method: str, path: str, body: Body | None, headers: Mapping[str, str] | None
+    ) -> Response:
+        """Stays with one gateway until it fails, because the parts of an upload must reach the same silo."""
+        untried = len(self._urls)
+        while True:
+            transport = Transport(self._urls[0], token, _TIMEOUT_SECONDS, retries=0)
+            request = partial(transport.call, method, DEVICE_ROUTES + path, Response.read, body=body, headers=headers)
+            try:
+                return self.interruption.run(request)
+            except (UnavailableError, OSError) as error:
+                self._urls.append(self._urls.pop(0))
+                untried -= 1
+                if untried:
+                    continue
+                if isinstance(error, OSError):
+                    raise UnavailableError(f"The connection to {transport.url} broke: {error}.") from error
+                raise

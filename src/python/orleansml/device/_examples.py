@@ -1,0 +1,202 @@
+"""Turns an app's raw examples into the tensors that a job's graphs take."""
+
+import datetime
+import numbers
+import reprlib
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .._bodies import plain_time
+from .._transport import Json
+from .._warnings import warn
+from ..errors import DataWarning, InvalidInputError
+from ._images import resize_image
+from ._training import Array, Tensors
+
+Examples = Sequence[Mapping[str, Any]]
+
+_DTYPES = {"FP16": "float16", "FP32": "float32", "FP64": "float64", "BYTES": "object"}
+_MISSING = {"float32": np.nan, "float64": np.nan, "int64": -(2**63), "object": ""}
+
+
+def as_examples(given: Examples | pd.DataFrame) -> Examples:
+    if isinstance(given, pd.DataFrame):
+        return [{str(name): value for name, value in row.items()} for row in given.to_dict("records")]
+    if isinstance(given, Mapping | str) or not (hasattr(given, "__len__") and hasattr(given, "__getitem__")):
+        raise InvalidInputError(f"examples: expected a DataFrame or a list of dicts, got {type(given).__name__}.")
+    return given
+
+
+class ExampleEncoder:
+    def __init__(self, manifest: Json, path_of: Callable[[Json], Path]) -> None:
+        self._inputs: list[Json] = manifest["inputs"]
+        self._targets: list[Json] = manifest["targets"]
+        self._classes = {target["tensor"]: _class_indices(target.get("classes") or []) for target in self._targets}
+
+        texts = [column for column in self._inputs if column["type"] == "text"]
+        self._tokenizers = {text["ids"]: _tokenizer(path_of(text["tokenizer"]), text["maxTokens"]) for text in texts}
+        self._truncated: set[str] = set()
+        # Without a mask, padding would change the results.
+        self._padding = {
+            text[key]: text.get("padId", 0) if key == "ids" else 0
+            for text in texts
+            for key in ("ids", "mask", "typeIds")
+            if text.get("mask") and text.get(key)
+        }
+
+    def encode(self, examples: Examples, index: int, with_targets: bool) -> Tensors:
+        example = examples[index]
+        if not isinstance(example, Mapping):
+            raise InvalidInputError(f"Example {index}: expected a dict of columns, got {type(example).__name__}.")
+
+        tensors: Tensors = {}
+        for column in self._inputs + (self._targets if with_targets else []):
+            name = column["name"]
+            try:
+                tensors |= self._encode(column, example.get(name))
+            except InvalidInputError as error:
+                received = _describe(example[name]) if name in example else f"only {reprlib.repr(list(example))}"
+                raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
+
+            if name not in example:
+                warn(f"An example lacks the column {name!r}, so its value counts as missing.", DataWarning)
+        return tensors
+
+    def batch(self, rows: Sequence[Tensors], names: Sequence[str]) -> list[tuple[list[int], Tensors]]:
+        """Stacks the named tensors. Returns one part for each set of rows whose shapes fit together."""
+        groups: dict[object, list[int]] = {}
+        for index, row in enumerate(rows):
+            groups.setdefault(tuple(row[name].shape for name in names if name not in self._padding), []).append(index)
+        return [
+            (group, {name: self._stack(name, [rows[index][name] for index in group]) for name in names})
+            for group in groups.values()
+        ]
+
+    def _stack(self, name: str, values: list[Array]) -> Array:
+        if name not in self._padding:
+            return np.stack(values)
+
+        padded = np.full((len(values), max(1, *map(len, values))), self._padding[name], values[0].dtype)
+        for row, value in zip(padded, values, strict=True):
+            row[: len(value)] = value
+        return padded
+
+    def _encode(self, column: Json, value: Any) -> Tensors:
+        if column.get("classes"):
+            return {column["tensor"]: _label(self._classes[column["tensor"]], value)}
+
+        datatype = column.get("datatype") or "FP32"
+        dtype = np.dtype(_DTYPES.get(datatype, datatype.lower()))
+        if "type" not in column:
+            return {column["tensor"]: _tensor(value, dtype, [], is_optional=False)}
+        if column.get("date") and not _is_missing(value):
+            value = _microseconds(value)
+        if column["type"] == "text":
+            return self._tokenize(column, value, dtype)
+        if column["type"] == "image":
+            return {column["tensor"]: resize_image(value, column["resize"]).astype(dtype)}
+        return {column["tensor"]: _tensor(value, dtype, column["shape"], column.get("optional", False))}
+
+    def _tokenize(self, column: Json, value: Any, dtype: np.dtype[Any]) -> Tensors:
+        text, name = "" if column.get("optional") and _is_missing(value) else value, column["name"]
+        if not isinstance(text, str):
+            raise InvalidInputError("expected a text")
+
+        encoded = self._tokenizers[column["ids"]].encode(text)
+        if encoded.overflowing and name not in self._truncated:
+            self._truncated.add(name)
+            warn(f"Texts in {name!r} are truncated to the model's limit of {column['maxTokens']} tokens.", DataWarning)
+
+        ids = np.array(encoded.ids, dtype)
+        tensors = {"ids": ids, "mask": np.ones_like(ids), "typeIds": np.zeros_like(ids)}
+        return {column[key]: tensor for key, tensor in tensors.items() if column.get(key)}
+
+
+def _tokenizer(file: Path, max_tokens: int) -> Any:
+    from tokenizers import Tokenizer
+
+    tokenizer = Tokenizer.from_file(str(file))
+    tokenizer.no_padding()
+    tokenizer.enable_truncation(max_tokens, direction=(tokenizer.truncation or {}).get("direction", "right"))
+    return tokenizer
+
+
+def _class_indices(classes: list[str]) -> dict[str, int]:
+    if classes in (["false", "true"], ["0", "1"]):
+        return {"false": 0, "true": 1, "0": 0, "1": 1}
+    return {name: index for index, name in enumerate(classes)}
+
+
+def _microseconds(value: Any) -> int:
+    try:
+        if not isinstance(value, str | datetime.date | np.datetime64):
+            raise TypeError
+        moment = pd.Timestamp(datetime.datetime.fromisoformat(value) if isinstance(value, str) else value)
+    except (TypeError, ValueError):
+        raise InvalidInputError("expected a date, or a text such as 2026-03-01T12:00:00Z") from None
+    return int(moment.as_unit("us").asm8.astype(np.int64))
+
+
+def _label(classes: dict[str, int], value: Any) -> Array:
+    if _is_missing(value) or (label := _text(value)) not in classes:
+        raise InvalidInputError(f"expected one of the classes {reprlib.repr(list(classes))}")
+    return np.array(classes[label], np.int64)
+
+
+def _tensor(value: Any, dtype: np.dtype[Any], shape: list[int], is_optional: bool) -> Array:
+    if _is_missing(value):
+        if not is_optional or dtype.name not in _MISSING:
+            raise InvalidInputError("expected a value")
+        return np.full([abs(size) for size in shape], _MISSING[dtype.name], dtype)
+
+    try:
+        given = np.asarray(value, object if dtype.kind == "O" else None)
+    except ValueError:
+        raise InvalidInputError(f"expected the shape {shape}") from None
+
+    if dtype.kind == "O":
+        return _reshape(np.vectorize(_text, otypes=[object])(given), shape)
+    if given.dtype.kind not in "biuf":
+        raise InvalidInputError("expected true or false" if dtype.kind == "b" else "expected numbers")
+
+    with np.errstate(invalid="ignore", over="ignore"):
+        array = given.astype(dtype)
+    is_valid = np.isfinite(array) | (np.isnan(array) & is_optional) if dtype.kind == "f" else array == given
+    if not is_valid.all():
+        raise InvalidInputError(f"expected finite values of the type {dtype}")
+    return _reshape(array, shape)
+
+
+def _reshape(array: Array, shape: list[int]) -> Array:
+    """Accepts flat values and omitted axes of length 1, but never reorders axes."""
+    if array.ndim == len(shape) and all(size in (-1, actual) for size, actual in zip(shape, array.shape, strict=True)):
+        return array
+
+    is_flat = array.ndim <= 1 and -1 not in shape and array.size == np.prod(shape)
+    if not is_flat and list(array.squeeze().shape) != [size for size in shape if size != 1]:
+        raise InvalidInputError(f"expected the shape {shape}")
+    return array.reshape(shape)
+
+
+def _text(value: Any) -> str:
+    if isinstance(value, str):
+        return value
+    if isinstance(value, bool | np.bool_):
+        return str(value).lower()
+    if isinstance(value, numbers.Real):
+        return str(value).removesuffix(".0")
+    if isinstance(value, datetime.date | np.datetime64):
+        return str(plain_time(value))
+    raise InvalidInputError("expected a text, a number or a boolean")
+
+
+def _is_missing(value: Any) -> bool:
+    return pd.api.types.is_scalar(value) and bool(pd.isna(value))
+
+
+def _describe(value: Any) -> str:
+    return f"{value.dtype} {list(value.shape)}" if getattr(value, "ndim", 0) else reprlib.repr(value)

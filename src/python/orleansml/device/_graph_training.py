@@ -1,0 +1,68 @@
+"""Stochastic gradient descent with the gradients of the job's training graph."""
+
+import itertools
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import numpy as np
+
+from .._transport import Json
+from ._examples import Examples
+from ._graphs import Graphs
+from ._training import Array, LocalTask, Tensors, Trained
+
+ALL_STRATEGIES = ["control", "clusters"]
+
+# A full batch is computed in parts, so that memory does not grow with the number of examples.
+_FULL_BATCH_PART = 32
+
+
+@dataclass(frozen=True)
+class GraphTraining:
+    graphs: Graphs
+    examples: Examples
+
+    def capabilities(self) -> list[str]:
+        return ALL_STRATEGIES
+
+    def evaluate(self, task: LocalTask) -> dict[str, float]:
+        scores = self._mean("evaluation", task, task.base, np.arange(len(self.examples)))
+        return {name: float(score.item()) for name, score in scores.items()}
+
+    def train(self, task: LocalTask) -> Trained:
+        weights = {name: values.copy() for name, values in task.base.items()}
+        rate, proximal = task.work["learningRate"], task.work.get("proximal", 0)
+
+        steps = 0
+        for batch in itertools.islice(self._batches(task.work), task.work.get("steps")):
+            outputs = self._mean("training", task, weights, batch)
+            for name in self.graphs.manifest["parameters"]:
+                gradient = outputs[f"gradient/{name}"]
+                if proximal:
+                    gradient = gradient + proximal * (weights[name] - task.base[name])
+                if name in task.correction:
+                    gradient = gradient + task.correction[name]
+                weights[name] -= rate * gradient
+
+            weights |= {name: outputs[f"statistic/{name}"] for name in self.graphs.manifest.get("statistics", [])}
+            steps += 1
+        return Trained(weights, len(self.examples), steps)
+
+    def _batches(self, work: Json) -> Iterator[Array]:
+        random, count = np.random.default_rng(work.get("seed", 0) % 2**64), len(self.examples)
+        for _ in range(work.get("steps") or work["epochs"]):
+            yield from _split(random.permutation(count), work["batch"] or count)
+
+    def _mean(self, graph: str, task: LocalTask, weights: Tensors, indices: Array) -> Tensors:
+        mean: Tensors = {}
+        for rows in _split(indices, task.work["batch"] or _FULL_BATCH_PART):
+            for part, outputs in self.graphs.run(graph, weights, self.examples, rows, task.interruption):
+                if len(part) == len(indices):
+                    return outputs
+                for name, values in outputs.items():
+                    mean[name] = mean.get(name, 0) + values * (len(part) / len(indices))
+        return mean
+
+
+def _split(indices: Array, size: int) -> list[Array]:
+    return np.split(indices, range(size, len(indices), size))
