@@ -17,6 +17,9 @@ internal sealed record GatewayCall(HttpMethod Method, string Path)
     /// <summary>The value of the <c>Last-Event-ID</c> header, with which an event stream resumes.</summary>
     public string? LastEventId { get; init; }
 
+    /// <summary>The first byte to download.</summary>
+    public long Offset { get; init; }
+
     /// <summary>Whether to return as soon as the response headers arrive, leaving the body to the caller.</summary>
     public bool Streamed { get; init; }
 

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using OrleansMl.Contracts;
 
 namespace OrleansMl.Client;
@@ -13,6 +14,9 @@ internal static class GatewayContent
     /// <summary>Serializes a value as JSON once, and reuses the bytes for all attempts.</summary>
     public static Func<HttpContent> Json<T>(T value) =>
         Bytes(JsonSerializer.SerializeToUtf8Bytes(value, ContractsJson.Options), JsonType);
+
+    public static Func<HttpContent> Json<T>(T value, JsonTypeInfo<T> type) =>
+        Bytes(JsonSerializer.SerializeToUtf8Bytes(value, type), JsonType);
 
     public static Func<HttpContent> Yaml(string text) =>
         Bytes(Encoding.UTF8.GetBytes(text), new("application/yaml"));

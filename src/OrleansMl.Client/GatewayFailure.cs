@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client;
@@ -91,7 +90,7 @@ internal static class GatewayFailure
     {
         try
         {
-            return JsonSerializer.Deserialize<ApiError>(body, ContractsJson.Options);
+            return JsonSerializer.Deserialize(body, TransportJson.Default.ApiError);
         }
         catch (JsonException)
         {

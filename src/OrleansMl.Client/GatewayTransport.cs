@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Client.Endpoints;
 using OrleansMl.Contracts;
@@ -69,14 +70,27 @@ internal sealed class GatewayTransport : IDisposable
 
     /// <summary>Sends a call and reads the JSON of its response.</summary>
     /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
-    public async Task<T> SendAsync<T>(GatewayCall call, CancellationToken cancellationToken)
+    public Task<T> SendAsync<T>(GatewayCall call, CancellationToken cancellationToken) =>
+        SendAsync(
+            call,
+            (JsonTypeInfo<T>)ContractsJson.Options.GetTypeInfo(typeof(T)),
+            cancellationToken
+        );
+
+    /// <summary>Sends a call and reads the JSON of its response without reflection.</summary>
+    /// <exception cref="OrleansMlException">The cluster rejected the call or did not respond.</exception>
+    public async Task<T> SendAsync<T>(
+        GatewayCall call,
+        JsonTypeInfo<T> type,
+        CancellationToken cancellationToken
+    )
     {
         using var response = await SendAsync(call, needsBody: true, cancellationToken);
         try
         {
             return await JsonSerializer.DeserializeAsync<T>(
                     await response.Content.ReadAsStreamAsync(cancellationToken),
-                    ContractsJson.Options,
+                    type,
                     cancellationToken
                 ) ?? throw new JsonException("the body is null");
         }
@@ -222,6 +236,8 @@ internal sealed class GatewayTransport : IDisposable
         // A refusal then comes before the upload, not as a connection torn in the middle of it.
         if (call is { Transfer: true, Content: not null })
             request.Headers.ExpectContinue = true;
+        if (call.Offset > 0)
+            request.Headers.Range = new RangeHeaderValue(call.Offset, null);
         if (call.LastEventId is not null)
             request.Headers.Add("Last-Event-ID", call.LastEventId);
         try

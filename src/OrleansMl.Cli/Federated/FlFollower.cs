@@ -25,24 +25,9 @@ internal static class FlFollower
         CancellationToken cancellationToken
     )
     {
-        var told = 0;
-        HashSet<string> noted = [];
-        FederatedJobPhase? phase = null;
         try
         {
-            var last = (
-                await session.FollowAsync(
-                    ChangesAsync(session, job, cancellationToken),
-                    eachChange,
-                    PrintAsync,
-                    Draw
-                )
-            )!;
-            if (!session.Json || !eachChange)
-                session.Result(last, () => Finish(session, last));
-            WriteNotes(last);
-            FlText.NoteResampling(session, last);
-            return last.Phase == FederatedJobPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
+            return await FollowToEndAsync(session, job, eachChange, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -51,6 +36,32 @@ internal static class FlFollower
             );
             return ExitCodes.Interrupted;
         }
+    }
+
+    /// <summary>Like <see cref="FollowAsync"/>, but throws if it is cancelled.</summary>
+    public static async Task<int> FollowToEndAsync(
+        CliSession session,
+        string job,
+        bool eachChange,
+        CancellationToken cancellationToken
+    )
+    {
+        var told = 0;
+        HashSet<string> noted = [];
+        FederatedJobPhase? phase = null;
+        var last = (
+            await session.FollowAsync(
+                ChangesAsync(session, job, cancellationToken),
+                eachChange,
+                PrintAsync,
+                Draw
+            )
+        )!;
+        if (!session.Json || !eachChange)
+            session.Result(last, () => Finish(session, last));
+        WriteNotes(last);
+        FlText.NoteResampling(session, last);
+        return last.Phase == FederatedJobPhase.Succeeded ? ExitCodes.Done : ExitCodes.Failed;
 
         void WriteNotes(FederatedJobSnapshot change)
         {

@@ -110,6 +110,28 @@ public sealed class DatasetsClient : IDatasetsClient
             .With("limit", limit)
             .GetAsync<DatasetPreview>(cancellationToken);
 
+    /// <summary>Downloads an image file as it was imported.</summary>
+    /// <param name="name">The dataset.</param>
+    /// <param name="version">The version, or null for the latest.</param>
+    /// <param name="sha256">A row's value in a column of image files.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="OrleansMlException">The version has no such image, or the cluster did not respond.</exception>
+    public async Task<byte[]> GetImageAsync(
+        string name,
+        int? version,
+        string sha256,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var call = Version(name, version).Add("images", sha256).Get() with
+        {
+            Accept = "application/octet-stream",
+            Transfer = true,
+        };
+        using var response = await _transport.SendAsync(call, cancellationToken);
+        return await response.Content.ReadAsByteArrayAsync(cancellationToken);
+    }
+
     /// <summary>Downloads a version, or one of its splits, as a Parquet or CSV file. The target file is created or replaced only when the download is complete.</summary>
     /// <param name="name">The dataset.</param>
     /// <param name="version">The version's number, or null for the newest version.</param>

@@ -40,6 +40,17 @@ public interface IDatasetsClient
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="DatasetsClient.GetImageAsync"/>
+    Task<byte[]> GetImageAsync(
+        string name,
+        int? version,
+        string sha256,
+        CancellationToken cancellationToken = default
+    ) =>
+        throw new NotSupportedException(
+            $"{GetType().Name} does not implement {nameof(GetImageAsync)}."
+        );
+
     /// <inheritdoc cref="DatasetsClient.ExportAsync"/>
     Task<long> ExportAsync(
         string name,

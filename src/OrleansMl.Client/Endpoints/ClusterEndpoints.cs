@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Operations;
 
 namespace OrleansMl.Client.Endpoints;
@@ -73,9 +72,9 @@ internal sealed class ClusterEndpoints(
         using var response = await http.SendAsync(request, cancellationToken);
         if (!response.IsSuccessStatusCode)
             return [];
-        var gateways = await JsonSerializer.DeserializeAsync<IReadOnlyList<GatewayEndpoint>>(
+        var gateways = await JsonSerializer.DeserializeAsync(
             await response.Content.ReadAsStreamAsync(cancellationToken),
-            ContractsJson.Options,
+            TransportJson.Default.GatewayEndpointArray,
             cancellationToken
         );
         return

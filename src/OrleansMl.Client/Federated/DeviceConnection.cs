@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization.Metadata;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Codecs;
@@ -23,16 +24,19 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
     /// <summary>The device's number.</summary>
     public long Number => _device?.Device ?? 0;
 
+    public GatewayTransport Transport => transport;
+
     public TimeProvider Time => transport.Options.TimeProvider;
 
     /// <summary>Registers the device, or renews its token.</summary>
     public async Task RegisterAsync(string? enrolmentToken, CancellationToken cancellationToken) =>
-        _device = await transport.SendAsync<DeviceRegistered>(
+        _device = await transport.SendAsync(
             transport.At($"{Root}/devices").Call(HttpMethod.Post) with
             {
-                Content = GatewayContent.Json(registration),
+                Content = GatewayContent.Json(registration, DeviceJson.Default.DeviceRegistration),
                 Token = enrolmentToken ?? "",
             },
+            DeviceJson.Default.DeviceRegistered,
             cancellationToken
         );
 
@@ -40,14 +44,39 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         CheckInRequest request,
         CancellationToken cancellationToken
     ) =>
-        SendAsync<CheckInAnswer>(
+        SendAsync(
             transport.At($"{Root}/check-in").Call(HttpMethod.Post) with
             {
-                Content = GatewayContent.Json(request),
+                Content = GatewayContent.Json(request, DeviceJson.Default.CheckInRequest),
                 Waits =
                     request.WaitSeconds == 0
                         ? TimeSpan.Zero
                         : TimeSpan.FromSeconds(request.WaitSeconds) + Margin,
+            },
+            DeviceJson.Default.CheckInAnswer,
+            cancellationToken
+        );
+
+    public Task<CurrentModel> GetModelAsync(string job, CancellationToken cancellationToken) =>
+        SendAsync(
+            transport.At($"{Root}/jobs").Add(job, "model").Get(),
+            DeviceJson.Default.CurrentModel,
+            cancellationToken
+        );
+
+    /// <summary>Requests one of a job's files from an offset, and leaves the body to the caller.</summary>
+    public Task<HttpResponseMessage> GetFileAsync(
+        string job,
+        ArtifactId file,
+        long offset,
+        CancellationToken cancellationToken
+    ) =>
+        SendAsync(
+            transport.At($"{Root}/jobs").Add(job, "files", file.Hex).Get() with
+            {
+                Accept = Whole,
+                Streamed = true,
+                Offset = offset,
             },
             cancellationToken
         );
@@ -106,12 +135,13 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
         byte[] update,
         CancellationToken cancellationToken
     ) =>
-        SendAsync<UpdateAnswer>(
+        SendAsync(
             Task(task, "update").With("sha256", ArtifactId.Of(update)).Call(HttpMethod.Put) with
             {
                 Content = GatewayContent.Binary(update),
                 Transfer = true,
             },
+            DeviceJson.Default.UpdateAnswer,
             cancellationToken
         );
 
@@ -171,9 +201,13 @@ internal sealed class DeviceConnection(GatewayTransport transport, DeviceRegistr
     private GatewayPath Task(string task, string part) =>
         transport.At($"{Root}/tasks").Add(task, part);
 
-    private Task<T> SendAsync<T>(GatewayCall call, CancellationToken cancellationToken) =>
+    private Task<T> SendAsync<T>(
+        GatewayCall call,
+        JsonTypeInfo<T> type,
+        CancellationToken cancellationToken
+    ) =>
         KnownAsync(
-            token => transport.SendAsync<T>(call with { Token = token }, cancellationToken),
+            token => transport.SendAsync(call with { Token = token }, type, cancellationToken),
             cancellationToken
         );
 

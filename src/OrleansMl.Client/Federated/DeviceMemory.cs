@@ -17,6 +17,9 @@ internal sealed class DeviceMemory(IDeviceStore store)
     /// <summary>The weights that stay on the device.</summary>
     public const string Personal = "personal";
 
+    /// <summary>The index of the model that the device last trained in a job with several models, as one byte.</summary>
+    public const string Cluster = "cluster";
+
     /// <summary>The weights file from the previous round.</summary>
     public const string Base = "base";
 
@@ -47,18 +50,6 @@ internal sealed class DeviceMemory(IDeviceStore store)
         await RecallAsync(what, job, values, cancellationToken);
         return values;
     }
-
-    public ValueTask WriteAsync(
-        string what,
-        string job,
-        float[] values,
-        CancellationToken cancellationToken
-    ) =>
-        store.WriteAsync(
-            Entry(what, job),
-            MemoryMarshal.AsBytes(values.AsSpan()).ToArray(),
-            cancellationToken
-        );
 
     public ValueTask<byte[]?> ReadFileAsync(
         string what,

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Net;
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Secure;
@@ -28,7 +27,7 @@ public sealed class DeviceSession
     private const int SecretBytes = 32;
 
     // Answers without a time; the gateway gives one as a rule.
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
     private static readonly IReadOnlyList<string> Capabilities =
     [
@@ -46,16 +45,20 @@ public sealed class DeviceSession
     private readonly DeviceConnection _connection;
     private readonly DeviceMemory _memory;
     private readonly WeightsDownload _weights;
+    private readonly UpdateDelivery _delivery;
 
     private DeviceSession(DeviceSessionOptions options, DeviceConnection connection)
     {
         (_options, _connection) = (options, connection);
         _memory = new DeviceMemory(options.Store);
         _weights = new WeightsDownload(connection, options.KeepWeights ? _memory : null);
+        _delivery = new UpdateDelivery(connection, options);
     }
 
     /// <summary>The number that identifies the device in the cluster.</summary>
     public long Device => _connection.Number;
+
+    internal DeviceConnection Connection => _connection;
 
     /// <summary>Registers the device, or resumes as the device whose secret is in the store.</summary>
     internal static async Task<DeviceSession> OpenAsync(
@@ -103,18 +106,46 @@ public sealed class DeviceSession
     )
     {
         ArgumentNullException.ThrowIfNull(training);
-        var answer = await _connection.CheckInAsync(
+        return await TakePartAsync(
             new CheckInRequest
             {
-                Job = _options.Job,
-                Capabilities = _options.Identity is null
-                    ? Capabilities
-                    : [.. Capabilities, "secure_active"],
                 WaitSeconds = (int)Math.Ceiling(_options.LongPollTimeout.TotalSeconds),
+            },
+            task => _weights.GetAsync(task.Task!, task.Job!, task.Base!, cancellationToken),
+            training,
+            cancellationToken
+        );
+    }
+
+    /// <summary>Finishes the round in the journal. Returns null if there is none.</summary>
+    internal async Task<RoundOutcome?> ResumeAsync(CancellationToken cancellationToken) =>
+        _options.Journal is { } journal && await journal.ReadAsync(cancellationToken) is { } update
+            ? await _delivery.SendAsync(update, cancellationToken)
+            : null;
+
+    /// <summary>Takes part with the caller's limits and source of weights.</summary>
+    internal async Task<RoundOutcome> TakePartAsync(
+        CheckInRequest request,
+        Func<CheckInAnswer, Task<byte[]>> getWeights,
+        LocalTraining training,
+        CancellationToken cancellationToken
+    )
+    {
+        List<string> capabilities = [.. Capabilities];
+        if (_options.Identity is not null)
+            capabilities.Add("secure_active");
+        if (_options.RunsGraphs)
+            capabilities.Add("graph");
+
+        var answer = await _connection.CheckInAsync(
+            request with
+            {
+                Job = _options.Job,
+                Capabilities = capabilities,
             },
             cancellationToken
         );
-        if (answer is not { Task: { } task, Plan: { } plan, Base: { } expected })
+        if (answer is not { Task: not null, Plan: { } plan, Base: not null })
             return new RoundOutcome
             {
                 Reason = X25519Agreement.IsAvailable
@@ -124,58 +155,23 @@ public sealed class DeviceSession
                     ? TimeSpan.FromSeconds(seconds)
                     : Pause,
             };
+
         try
         {
-            var file = await _weights.GetAsync(task, answer.Job!, expected, cancellationToken);
             var work = await RoundWork.BeginAsync(
                 answer,
                 plan,
-                file,
+                await getWeights(answer),
                 _memory,
                 Device,
                 cancellationToken
             );
-            var told = await training(work.Task, cancellationToken);
-            var counted = plan.Secure is null
-                ? await _connection.SendUpdateAsync(task, work.Encode(told), cancellationToken)
-                : await new SecureTurn(_connection, answer, _options.Identity).SendAsync(
-                    work,
-                    told,
-                    cancellationToken
-                );
-            await work.KeepAsync(cancellationToken);
-            return new RoundOutcome
-            {
-                Job = answer.Job,
-                Round = counted.Round,
-                Model = plan.Clusters > 1 ? work.Task.Chosen : null,
-            };
+            var statistics = await training(work.Task, cancellationToken);
+            return await _delivery.SendAsync(work.Finish(answer, statistics), cancellationToken);
         }
-        catch (SecureFailedException e)
+        catch (Exception error) when (UpdateDelivery.AsRejection(error, answer.Job) is { } outcome)
         {
-            return new RoundOutcome
-            {
-                Job = answer.Job,
-                Refusal = RoundOutcome.Unsafe,
-                Reason = e.Message,
-                RetryAfter = Pause,
-            };
-        }
-        // The round ended, or didn't want this update: the next one may.
-        catch (OrleansMlException e)
-            when (e.Status
-                    is HttpStatusCode.Conflict
-                        or HttpStatusCode.UnprocessableEntity
-                        or HttpStatusCode.Forbidden
-            )
-        {
-            return new RoundOutcome
-            {
-                Job = answer.Job,
-                Refusal = e.Reason ?? e.Code,
-                Reason = e.Message,
-                RetryAfter = e.RetryAfter ?? Pause,
-            };
+            return outcome;
         }
     }
 
@@ -200,7 +196,7 @@ public sealed class DeviceSession
             {
                 outcome = await TakePartAsync(training, cancellationToken);
             }
-            catch (OrleansMlException e) when (e.Status is null || IsLater(e.Status.Value))
+            catch (OrleansMlException e) when (IsTemporary(e))
             {
                 outcome = new RoundOutcome
                 {
@@ -215,6 +211,8 @@ public sealed class DeviceSession
         }
     }
 
-    private static bool IsLater(HttpStatusCode status) =>
-        GatewayFailure.IsTransient(status) || (int)status >= 500;
+    /// <summary>Whether the cluster is unreachable or busy, so that the same request may succeed later.</summary>
+    internal static bool IsTemporary(Exception error) =>
+        error is OrleansMlException e
+        && (e.Status is not { } status || GatewayFailure.IsTransient(status) || (int)status >= 500);
 }

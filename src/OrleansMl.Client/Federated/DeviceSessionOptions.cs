@@ -65,4 +65,10 @@ public sealed record DeviceSessionOptions
     /// not join jobs with <c>secure.mode: active</c>.
     /// </summary>
     public Func<long, IDeviceIdentity>? Identity { get; init; }
+
+    /// <summary>Whether the training delegate runs the job's ONNX training graph.</summary>
+    internal bool RunsGraphs { get; init; }
+
+    /// <summary>Where a finished update is kept until it has been delivered, or null if an interrupted round is abandoned.</summary>
+    internal RoundJournal? Journal { get; init; }
 }

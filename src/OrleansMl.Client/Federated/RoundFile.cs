@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 
@@ -6,6 +7,12 @@ namespace OrleansMl.Client.Federated;
 /// <summary>Reads a round's weights file.</summary>
 internal static class RoundFile
 {
+    /// <summary>Returns the layout of the tensors that are shared with the cluster.</summary>
+    public static UpdateLayout LayoutOf(DevicePlanModel model) =>
+        UpdateLayout.Of([
+            .. model.Tensors.Select(t => new ParameterSpec(t.Name, t.Shape, Trained: true)),
+        ]);
+
     /// <summary>Returns the layout of the shared tensors, followed by the file's personal tensors, which stay on the device (FedPer: Arivazhagan et al. 2019, arXiv 1912.00818).</summary>
     public static UpdateLayout AddPersonal(UpdateLayout shared, SafetensorsFile file)
     {

@@ -33,6 +33,9 @@ public sealed record RoundOutcome
     /// <summary>A human-readable explanation of the rejection, or of why there was no work.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>Whether the job has ended, so that the app can stop scheduling work. Only <c>OrleansMl.Devices.Device</c> sets this property.</summary>
+    public bool Ended { get; init; }
+
     /// <summary>How long the server asks the device to wait before the next check-in.</summary>
     [JsonIgnore]
     public TimeSpan RetryAfter

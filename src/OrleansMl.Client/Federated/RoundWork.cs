@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics.Tensors;
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Noise;
@@ -12,7 +13,6 @@ namespace OrleansMl.Client.Federated;
 /// <summary>Holds the weights that a device received for one round, and turns the trained weights into an update.</summary>
 internal sealed class RoundWork(
     LocalTask task,
-    DeviceMemory memory,
     long device,
     UpdateLayout layout,
     float[] common,
@@ -39,9 +39,7 @@ internal sealed class RoundWork(
         CancellationToken cancellationToken
     )
     {
-        var layout = UpdateLayout.Of([
-            .. plan.Model.Tensors.Select(t => new ParameterSpec(t.Name, t.Shape, Trained: true)),
-        ]);
+        var layout = RoundFile.LayoutOf(plan.Model);
         var tensors = SafetensorsFile.Read(file);
         var length = checked((int)layout.Elements);
         var one = ClusterTensors.One(layout, plan.Clusters);
@@ -87,7 +85,7 @@ internal sealed class RoundWork(
             Correction = correction,
             Remaining = TimeSpan.FromSeconds(answer.RemainingSeconds ?? 0),
         };
-        return new RoundWork(task, memory, device, layout, common, own, residual);
+        return new RoundWork(task, device, layout, common, own, residual);
     }
 
     /// <summary>Encodes the update file.</summary>
@@ -118,43 +116,50 @@ internal sealed class RoundWork(
         return builder.ToBytes(Describe(told));
     }
 
-    /// <summary>Encodes the masked update file, which reveals nothing except as part of the sum.</summary>
-    /// <param name="client">The secure aggregation client, which must be at the step that sends the update.</param>
-    /// <param name="answer">The server's response for this step.</param>
-    /// <param name="told">The training statistics.</param>
+    /// <summary>Turns the trained weights into an update that is ready to be sent or masked.</summary>
     /// <exception cref="SecureFailedException">The update must not be sent; the message says why.</exception>
-    public byte[] Mask(SecureClient client, byte[] answer, LocalUpdate told)
+    public PendingUpdate Finish(CheckInAnswer answer, LocalUpdate told)
+    {
+        // Encoding changes the control variate and the residual, so it comes before they are copied.
+        var file = _plan.Secure is null ? Encode(told) : null;
+        var unmasked = _plan.Secure is null ? null : ToBytes(ValuesToMask(told));
+        var model = _plan.Clusters > 1 ? Task.Chosen : null;
+
+        var state = new Dictionary<string, byte[]>(StringComparer.Ordinal);
+        if (own.Length > 0)
+            state[DeviceMemory.Control] = ToBytes(own);
+        if (residual.Length > 0)
+            state[DeviceMemory.Residual] = ToBytes(residual);
+        if (Task.Base.Length > layout.Elements)
+            state[DeviceMemory.Personal] = ToBytes(
+                Task.Weights.Values.AsSpan((int)layout.Elements)
+            );
+        if (model is not null)
+            state[DeviceMemory.Cluster] = [(byte)model];
+
+        return new PendingUpdate
+        {
+            Task = answer,
+            Model = model,
+            Examples = told.Examples,
+            Steps = told.Steps,
+            File = file,
+            Unmasked = unmasked,
+            State = state,
+        };
+    }
+
+    private static byte[] ToBytes(ReadOnlySpan<float> values) =>
+        MemoryMarshal.AsBytes(values).ToArray();
+
+    private float[] ValuesToMask(LocalUpdate told)
     {
         var delta = Change(told);
         RequireFinite(delta);
         Clip(delta);
-        if (UpdateCodecs.Create(_plan.Update) is RandomMaskCodec codec)
-            delta = [.. codec.GetPlaces(layout).ToArray().Select(place => delta[place])];
-        var quantizer = RingQuantizer.Of(_plan.Secure!);
-        var ring = client.Mask(
-            answer,
-            delta,
-            Math.Min(told.Examples, SharedNoise.MaxWeight(_plan)),
-            quantizer,
-            SharedNoise.Levels(_plan.Privacy, quantizer, delta.Length)
-        );
-        return MaskedUpdate.Write(ring, quantizer.RingBits, told.Steps);
-    }
-
-    /// <summary>Stores state for the next round. The method is called only after the update was accepted, so that a rejected update changes nothing.</summary>
-    public async ValueTask KeepAsync(CancellationToken cancellationToken)
-    {
-        if (own.Length > 0)
-            await memory.WriteAsync(DeviceMemory.Control, Task.Job, own, cancellationToken);
-        if (residual.Length > 0)
-            await memory.WriteAsync(DeviceMemory.Residual, Task.Job, residual, cancellationToken);
-        if (Task.Base.Length > layout.Elements)
-            await memory.WriteAsync(
-                DeviceMemory.Personal,
-                Task.Job,
-                Task.Weights.Values[(int)layout.Elements..],
-                cancellationToken
-            );
+        return UpdateCodecs.Create(_plan.Update) is RandomMaskCodec codec
+            ? [.. codec.GetPlaces(layout).ToArray().Select(place => delta[place])]
+            : delta;
     }
 
     private static DeviceWeights[] ReadModels(
@@ -185,10 +190,13 @@ internal sealed class RoundWork(
         var rate = (float)(1 / (steps * _plan.Work!.LearningRate));
         var change = new float[delta.Length];
         for (var i = 0; i < change.Length; i++)
-        {
             change[i] = -common[i] - delta[i] * rate;
-            own[i] += change[i];
+        foreach (var (start, length) in Task.Statistics.Select(Task.Weights.PlaceOf))
+        {
+            if (start < change.Length)
+                Array.Clear(change, start, length);
         }
+        TensorPrimitives.Add(own, change, own);
         return change;
     }
 

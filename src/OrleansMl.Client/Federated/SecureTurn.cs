@@ -1,3 +1,5 @@
+using System.Net;
+using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Secure;
 using OrleansMl.Updates.Secure;
@@ -5,70 +7,106 @@ using OrleansMl.Updates.Secure;
 namespace OrleansMl.Client.Federated;
 
 /// <summary>
-/// Runs the steps of secure aggregation on a device. The round's secrets are kept only in memory. If the app closes, the device
-/// drops out of the round, and the server cannot make it repeat a step with the same secrets.
+/// Runs the steps of secure aggregation on a device. The secrets and the server's responses are saved before each message is sent, so the
+/// server cannot make a restarted device answer a step in two ways. Without a journal, a restarted device drops out of the round.
 /// </summary>
 internal sealed class SecureTurn(
     DeviceConnection connection,
-    CheckInAnswer task,
+    PendingUpdate update,
+    RoundJournal? journal,
     Func<long, IDeviceIdentity>? identity
 )
 {
-    private readonly string _task = task.Task!;
-    private readonly SecureSpec _spec = task.Plan!.Secure!;
-    private readonly string? _group = task.Group;
+    private readonly string _task = update.Task.Task!;
+    private readonly DevicePlan _plan = update.Task.Plan!;
 
-    /// <summary>Masks the update, sends it, and helps to unmask the sum.</summary>
+    private bool IsActive => _plan.Secure!.Mode is SecureMode.Active;
+
+    /// <summary>Masks the update, sends it, and helps to unmask the sum. Returns the round that accepted the update.</summary>
     /// <exception cref="SecureFailedException">
     /// The device aborted: too few other devices remain to hide its update, or the server requested data that the protocol forbids
     /// revealing.
     /// </exception>
-    public async Task<UpdateAnswer> SendAsync(
-        RoundWork work,
-        LocalUpdate told,
-        CancellationToken cancellationToken
-    )
+    public async Task<int> SendAsync(CancellationToken cancellationToken)
     {
-        var active = _spec.Mode is SecureMode.Active;
-        using var client = new SecureClient(
-            SecureGroup.Of(
-                _spec,
-                _group
-                    ?? throw new InvalidDataException(
-                        "The gateway did not assign this device to a group for secure aggregation."
-                    ),
-                // The server's alone.
-                size: 0
-            ),
-            connection.Number,
-            active ? identity?.Invoke(connection.Number) : null
-        );
-        await connection.SendStepAsync(_task, "keys", client.Keys(), cancellationToken);
-        await AnswerAsync("shares", client.Shares, cancellationToken);
-        var answer = await connection.GetStepAsync(_task, "update", cancellationToken);
-        var update = work.Mask(client, answer, told);
-        var counted = await connection.SendUpdateAsync(_task, update, cancellationToken);
+        using var client = OpenClient();
+        if (update.Unmasked is not null)
+        {
+            await SaveAsync(client);
+            await connection.SendStepAsync(_task, "keys", client.Keys(), cancellationToken);
+            await RespondAsync(client, "shares", client.Shares, cancellationToken);
+            var neighbours = await connection.GetStepAsync(_task, "update", cancellationToken);
+            (update.File, update.Unmasked) = (Mask(client, neighbours), null);
+            await SaveAsync(client);
+        }
+
+        if (update.AcceptedIn is null)
+        {
+            var response = await connection.SendUpdateAsync(_task, update.File!, cancellationToken);
+            (update.AcceptedIn, update.File) = (response.Round, null);
+            await SaveAsync(client);
+        }
+
         try
         {
-            if (active)
-                await AnswerAsync("consistency", client.Consistency, cancellationToken);
-            await AnswerAsync("unmask", client.Unmask, cancellationToken);
+            if (IsActive)
+                await RespondAsync(client, "consistency", client.Consistency, cancellationToken);
+            await RespondAsync(client, "unmask", client.Unmask, cancellationToken);
         }
-        catch (OrleansMlException e) when (e.Code == UpdateRefusals.RoundClosed)
+        catch (OrleansMlException e) when (e.Status is HttpStatusCode.Conflict)
         {
-            // Enough others had helped before.
-            return counted;
+            // The round ended without this device's shares.
         }
-        return counted;
+        return update.AcceptedIn.Value;
     }
 
-    private async Task AnswerAsync(
+    private SecureClient OpenClient()
+    {
+        var name =
+            update.Task.Group
+            ?? throw new InvalidDataException(
+                "The gateway did not assign this device to a group for secure aggregation."
+            );
+        // Only the server needs the group's size.
+        var group = SecureGroup.Of(_plan.Secure!, name, size: 0);
+        var certified = IsActive ? identity?.Invoke(connection.Number) : null;
+        return update.Secrets is null
+            ? new SecureClient(group, connection.Number, certified)
+            : SecureClient.Restore(group, connection.Number, update.Secrets, certified);
+    }
+
+    private byte[] Mask(SecureClient client, byte[] neighbours)
+    {
+        var values = MemoryMarshal.Cast<byte, float>(update.Unmasked.AsSpan());
+        var quantizer = RingQuantizer.Of(_plan.Secure!);
+        var ring = client.Mask(
+            neighbours,
+            values,
+            Math.Min(update.Examples, SharedNoise.MaxWeight(_plan)),
+            quantizer,
+            SharedNoise.Levels(_plan.Privacy, quantizer, values.Length)
+        );
+        return MaskedUpdate.Write(ring, quantizer.RingBits, update.Steps);
+    }
+
+    private async Task RespondAsync(
+        SecureClient client,
         string step,
-        Func<ReadOnlyMemory<byte>, byte[]> make,
+        Func<ReadOnlyMemory<byte>, byte[]> respond,
         CancellationToken cancellationToken
     )
     {
-        var needed = await connection.GetStepAsync(_task, step, cancellationToken);
-        await connection.SendStepAsync(_task, step, make(needed), cancellationToken);
+        var message = respond(await connection.GetStepAsync(_task, step, cancellationToken));
+        await SaveAsync(client);
+        await connection.SendStepAsync(_task, step, message, cancellationToken);
+    }
+
+    private async Task SaveAsync(SecureClient client)
+    {
+        if (journal is null)
+            return;
+
+        update.Secrets = client.Save();
+        await journal.SaveAsync(update);
     }
 }

@@ -1,9 +1,12 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Net.Http.Headers;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Export;
+using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;
@@ -35,6 +38,31 @@ internal static class DatasetDownloads
                 SetHeaders(context.Response, dataset, options);
             await context.Response.Body.WriteAsync(chunk, context.RequestAborted);
         }
+    }
+
+    /// <summary>Sends one of the version's image files as it was imported.</summary>
+    public static async Task SendImageAsync(
+        string name,
+        string version,
+        string sha256,
+        HttpContext context
+    )
+    {
+        var dataset = await DatasetEndpoints.FindAsync(name, version, context);
+        using var images = await DatasetImages.OpenAsync(
+            context.RequestServices.GetRequiredService<ILocalArtifacts>(),
+            dataset,
+            [sha256],
+            context.RequestAborted
+        );
+        if (images.Packs.Count == 0)
+            throw new NotFoundException(
+                $"Dataset {dataset.Id} has no image with the SHA-256 '{sha256}'."
+            );
+
+        context.Response.ContentType = "application/octet-stream";
+        context.Response.Headers.XContentTypeOptions = "nosniff";
+        await context.Response.Body.WriteAsync(images.Read(sha256), context.RequestAborted);
     }
 
     private static DatasetExportOptions ReadOptions(HttpRequest request) =>

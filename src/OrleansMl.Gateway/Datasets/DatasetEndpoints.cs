@@ -68,6 +68,11 @@ internal static class DatasetEndpoints
                 JsonSchemaType.Integer
             );
         datasets
+            .MapGet("/{name}/versions/{version}/images/{sha256}", DatasetDownloads.SendImageAsync)
+            .WithSummary("Download an image file by the SHA-256 that its row holds")
+            .WithName("getDatasetImage")
+            .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");
+        datasets
             .MapGet("/{name}/versions/{version}/export", DatasetDownloads.SendAsync)
             .WithSummary("Download a dataset version or one of its splits as Parquet or CSV")
             .WithName("exportDataset")

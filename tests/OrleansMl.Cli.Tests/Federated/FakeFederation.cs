@@ -79,6 +79,29 @@ internal sealed class FakeFederation : IAsyncDisposable
                         }
                     )
             )
+            .OnJson(
+                "POST",
+                "/api/v1/federated/jobs/phones/cancel",
+                fake.Job() with
+                {
+                    Phase = FederatedJobPhase.Cancelled,
+                }
+            )
+            .OnJson(
+                "GET",
+                "/fl/v1/jobs/phones/model",
+                new CurrentModel
+                {
+                    Job = "phones",
+                    Round = 0,
+                    Model = Plan(1).Model,
+                    Weights = new DeviceFile
+                    {
+                        Sha256 = ArtifactId.Of(Weights),
+                        Bytes = Weights.Length,
+                    },
+                }
+            )
             .On("POST", "/fl/v1/check-in", (context, _) => fake.CheckInAsync(context));
         for (var round = 1; round <= Rounds; round++)
         {

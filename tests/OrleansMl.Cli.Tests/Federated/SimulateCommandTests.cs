@@ -10,6 +10,8 @@ public sealed class SimulateCommandTests : IDisposable
     private const int Images = 60;
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-simulation-");
+    private readonly CancellationTokenSource _interrupt =
+        CancellationTokenSource.CreateLinkedTokenSource(Token);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -194,6 +196,20 @@ public sealed class SimulateCommandTests : IDisposable
 
         Assert.Equal(2, run.Code);
         Assert.Contains("The examples have 1 values each, but the model expects 4.", run.Error);
+        Assert.Contains("job 'phones' was cancelled", run.Error);
+    }
+
+    [Fact]
+    public async Task An_interrupted_simulation_cancels_its_job()
+    {
+        await using var federation = await FakeFederation.StartAsync();
+        federation.Gateway.On("POST", "/fl/v1/check-in", (_, _) => _interrupt.CancelAsync());
+
+        var run = await RunAsync(federation, "seed: 4");
+
+        Assert.Equal(ExitCodes.Interrupted, run.Code);
+        Assert.Contains("job 'phones' was cancelled", run.Error);
+        Assert.DoesNotContain("continues", run.Error);
     }
 
     [Fact]
@@ -218,7 +234,11 @@ public sealed class SimulateCommandTests : IDisposable
         );
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose()
+    {
+        _interrupt.Dispose();
+        _folder.Delete(recursive: true);
+    }
 
     private void Write(string name, byte[] content) =>
         File.WriteAllBytes(Path.Combine(_folder.FullName, name), content);
@@ -253,6 +273,11 @@ public sealed class SimulateCommandTests : IDisposable
                     Id = dataset,
                     Schema =
                     [
+                        .. "abcd".Select(name => new DatasetColumn
+                        {
+                            Name = $"{name}",
+                            Kind = ColumnKind.Integer,
+                        }),
                         new DatasetColumn
                         {
                             Name = "late",
@@ -307,7 +332,7 @@ public sealed class SimulateCommandTests : IDisposable
             federation.Gateway,
             "",
             false,
-            Token,
+            _interrupt.Token,
             ["fl", "simulate", config, .. options ?? []]
         );
     }

@@ -1,5 +1,4 @@
 using OrleansMl.Client.Federated;
-using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated.Simulation;
 using OrleansMl.Updates.Numbers;
@@ -12,7 +11,7 @@ namespace OrleansMl.Cli.Federated.Simulation;
 /// </summary>
 /// <param name="spec">The simulation.</param>
 /// <param name="number">From 0.</param>
-/// <param name="examples">Its own.</param>
+/// <param name="training">Trains on its own examples.</param>
 /// <param name="isAttacker">Whether it does what <see cref="SimulationSpec.Attack"/> says.</param>
 /// <param name="probe">Shows how far a backdoor is open; null: there is none, or the device helps to open it.</param>
 /// <param name="session">Registered.</param>
@@ -21,9 +20,9 @@ namespace OrleansMl.Cli.Federated.Simulation;
 internal sealed class SimulatedDevice(
     SimulationSpec spec,
     int number,
-    ExampleSet examples,
+    LocalTraining training,
     bool isAttacker,
-    ManagedTraining? probe,
+    LocalTraining? probe,
     DeviceSession session,
     SemaphoreSlim processors,
     SimulationStatistics tally
@@ -32,7 +31,6 @@ internal sealed class SimulatedDevice(
     // The job may end with an update that this sends: what became of it is still heard, for so long.
     private static readonly TimeSpan LastAnswer = TimeSpan.FromSeconds(5);
 
-    private readonly ManagedTraining _training = new(examples);
     private bool _hasTakenPart;
 
     /// <summary>The last round in which it had work; 0: none yet.</summary>
@@ -95,7 +93,7 @@ internal sealed class SimulatedDevice(
         {
             if (probe is not null)
                 tally.Probe(task.Round, await OpenAsync(probe, task, cancellationToken));
-            var update = await _training.TrainAsync(task, cancellationToken);
+            var update = await training(task, cancellationToken);
             if (isAttacker)
                 spec.Attack.Spoil(spec.Seed, task.Base.Span, task.Weights.Values);
             return update;
@@ -112,7 +110,7 @@ internal sealed class SimulatedDevice(
 
     /// <summary>The part of the examples with the trigger that the round's weights take for the attackers' class.</summary>
     private static async Task<double> OpenAsync(
-        ManagedTraining probe,
+        LocalTraining probe,
         LocalTask task,
         CancellationToken cancellationToken
     )
@@ -126,6 +124,6 @@ internal sealed class SimulatedDevice(
             Base = task.Base,
             Remaining = task.Remaining,
         };
-        return (await probe.TrainAsync(question, cancellationToken)).Metrics["accuracy"];
+        return (await probe(question, cancellationToken)).Metrics["accuracy"];
     }
 }

@@ -2,9 +2,9 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
-using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Devices.Graphs;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Cli.Federated.Simulation;
@@ -59,51 +59,60 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
     /// <summary>Registers all, in order: their numbers in the cluster follow each other.</summary>
     /// <param name="client">Of the cluster.</param>
     /// <param name="job">The one that they work for.</param>
-    /// <param name="examples">Of each device.</param>
-    /// <param name="probe">Of a backdoor; null: there is none.</param>
     /// <param name="secret">From which their secrets follow: the same one is the same devices.</param>
     /// <param name="enrolment">The operator's token for new devices; null: none is needed.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public async Task RegisterAsync(
+    public async Task<DeviceSession[]> RegisterAsync(
         OrleansMlClient client,
         string job,
-        IReadOnlyList<ExampleSet> examples,
-        ExampleSet? probe,
         byte[] secret,
         string? enrolment,
         CancellationToken cancellationToken
     )
     {
-        var processors = new SemaphoreSlim(System.Environment.ProcessorCount);
-        var devices = new SimulatedDevice[examples.Count];
-        for (var i = 0; i < devices.Length; i++)
+        var sessions = new DeviceSession[spec.Devices];
+        for (var i = 0; i < sessions.Length; i++)
         {
             var store = await CreateStoreAsync(secret, i, cancellationToken);
-            var session = await client.Federated.OpenDeviceAsync(
-                new DeviceSessionOptions
-                {
-                    Store = store,
-                    // Thousands of models in one process would not fit.
-                    KeepWeights = false,
-                    Job = job,
-                    Labels = spec.Labels,
-                    EnrolmentToken = enrolment,
-                    Patience = Patience,
-                },
+            sessions[i] = await client.Federated.OpenDeviceAsync(
+                GraphTrainer.Announce(
+                    new DeviceSessionOptions
+                    {
+                        Store = store,
+                        // Thousands of models in one process would not fit.
+                        KeepWeights = false,
+                        Job = job,
+                        Labels = spec.Labels,
+                        EnrolmentToken = enrolment,
+                        Patience = Patience,
+                    }
+                ),
                 cancellationToken
             );
-            devices[i] = new SimulatedDevice(
-                spec,
-                i,
-                examples[i],
-                Attackers.Contains(i),
-                probe is null || Attackers.Contains(i) ? null : new ManagedTraining(probe),
-                session,
-                processors,
-                tally
-            );
         }
-        _devices = devices;
+        return sessions;
+    }
+
+    /// <summary>Gives each registered device its training. Honest devices also run the backdoor's probe, if there is one.</summary>
+    public void Equip(DeviceSession[] sessions, LocalTraining[] trainings, LocalTraining? probe)
+    {
+        var processors = new SemaphoreSlim(System.Environment.ProcessorCount);
+        _devices =
+        [
+            .. sessions.Select(
+                (session, i) =>
+                    new SimulatedDevice(
+                        spec,
+                        i,
+                        trainings[i],
+                        Attackers.Contains(i),
+                        Attackers.Contains(i) ? null : probe,
+                        session,
+                        processors,
+                        tally
+                    )
+            ),
+        ];
     }
 
     /// <summary>Takes part until it is cancelled, or a device fails.</summary>
@@ -124,6 +133,8 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         // What is wrong with one, its examples for instance, is mostly wrong with all: nobody would send an update.
         var first = await Task.WhenAny(all, _failure.Task);
         await end.CancelAsync();
+        // No device may still be running a graph when the shared sessions are freed.
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(working.OfType<Task>())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await first;
@@ -141,6 +152,7 @@ internal sealed class SimulatedPopulation(SimulationSpec spec, SimulationStatist
         var random = SplitMix64.For(spec.Seed, (RandomPurpose)SimulationDraw.Availability, 0);
         for (var pass = 0; ; pass++)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var came = false;
             foreach (var number in Order(spec, SimulationDraw.Visits, pass))
             {

@@ -1,6 +1,4 @@
-using System.Numerics.Tensors;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Client.Federated.Training;
 
@@ -42,18 +40,12 @@ internal sealed class DenseTrainer
     /// <returns>The steps taken.</returns>
     public int Train(DeviceWork work, CancellationToken cancellationToken)
     {
-        var size = work.Batch == 0 ? _examples.Count : Math.Min(work.Batch, _examples.Count);
-        var order = Enumerable.Range(0, _examples.Count).ToArray();
-        var most = work.Steps ?? int.MaxValue;
         var steps = 0;
-        for (var epoch = 0; steps < most && epoch < (work.Epochs ?? int.MaxValue); epoch++)
+        foreach (var batch in LocalSgd.Batches(work, _examples.Count))
         {
-            Shuffle(order, SplitMix64.For(work.Seed, RandomPurpose.Order, epoch));
-            for (var first = 0; first < order.Length && steps < most; first += size, steps++)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                Step(order.AsSpan(first, Math.Min(size, order.Length - first)), work);
-            }
+            cancellationToken.ThrowIfCancellationRequested();
+            Step(batch, work);
+            steps++;
         }
         return steps;
     }
@@ -111,8 +103,8 @@ internal sealed class DenseTrainer
             // By the weights as they were: the layer before needs them before they change.
             if (layer > 0)
                 _batch.Backward(layer, Values(_weights[layer]));
-            Pull(_weights[layer], work);
-            Pull(_biases[layer], work);
+            LocalSgd.Correct(_task, _weights[layer], work);
+            LocalSgd.Correct(_task, _biases[layer], work);
             _batch.Descend(
                 layer,
                 -rate / which.Length,
@@ -129,39 +121,6 @@ internal sealed class DenseTrainer
             _batch.Forward(layer, Values(_weights[layer]), Values(_biases[layer]));
     }
 
-    /// <summary>Applies FedProx's proximal term and SCAFFOLD's drift correction to one tensor.</summary>
-    private void Pull((int Start, int Length) place, DeviceWork work)
-    {
-        if (work.Proximal <= 0 && _task.Correction.IsEmpty)
-            return;
-        var weights = Values(place);
-        var from = _task.Base.Span.Slice(place.Start, place.Length);
-        var rate = (float)work.LearningRate;
-        var pull = rate * (float)work.Proximal;
-        if (pull > 0)
-        {
-            for (var i = 0; i < weights.Length; i++)
-                weights[i] -= pull * (weights[i] - from[i]);
-        }
-        if (!_task.Correction.IsEmpty)
-            TensorPrimitives.MultiplyAdd(
-                _task.Correction.Span.Slice(place.Start, place.Length),
-                -rate,
-                weights,
-                weights
-            );
-    }
-
     private Span<float> Values((int Start, int Length) place) =>
         _task.Weights.Values.AsSpan(place.Start, place.Length);
-
-    // Fisher and Yates.
-    private static void Shuffle(int[] order, SplitMix64 random)
-    {
-        for (var i = order.Length - 1; i > 0; i--)
-        {
-            var other = (int)random.NextBelow(i + 1);
-            (order[i], order[other]) = (order[other], order[i]);
-        }
-    }
 }

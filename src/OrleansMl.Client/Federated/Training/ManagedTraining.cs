@@ -23,42 +23,11 @@ public sealed class ManagedTraining(ExampleSet examples)
             : work.Batch == 0 ? examples.Count
             : Math.Max(work.Batch, Scored);
         var trainer = new DenseTrainer(task, examples, largest);
-        // Before the weights change. q-FedAvg weighs devices by it.
-        var isScored = work is null || task.Plan.Evaluate || task.Plan.Strategy == "qfedavg";
-        var (loss, accuracy) =
-            task.Models.Count > 1 ? Choose(task, trainer, cancellationToken)
-            : isScored ? Score(trainer, cancellationToken)
-            : (double.NaN, double.NaN);
-        return new LocalUpdate
-        {
-            Examples = examples.Count,
-            Steps = work is null ? 0 : trainer.Train(work, cancellationToken),
-            Loss = double.IsNaN(loss) ? null : loss,
-            Metrics = double.IsNaN(accuracy)
-                ? new Dictionary<string, double>()
-                : new Dictionary<string, double> { ["accuracy"] = accuracy },
-        };
+        return LocalSgd.Run(
+            task,
+            examples.Count,
+            () => trainer.Evaluate(Math.Min(Scored, examples.Count), cancellationToken),
+            plan => trainer.Train(plan, cancellationToken)
+        );
     }
-
-    /// <summary>Selects the model that best fits the examples, and returns its loss and accuracy.</summary>
-    private (double Loss, double Accuracy) Choose(
-        LocalTask task,
-        DenseTrainer trainer,
-        CancellationToken cancellationToken
-    )
-    {
-        var scores = new Dictionary<DeviceWeights, (double Loss, double Accuracy)>();
-        for (var model = 0; model < task.Models.Count; model++)
-        {
-            // The trainer works on the task's weights, whichever they are.
-            task.Choose(model);
-            scores[task.Models[model]] = Score(trainer, cancellationToken);
-        }
-        return scores[task.Models[task.Choose(weights => scores[weights].Loss)]];
-    }
-
-    private (double Loss, double Accuracy) Score(
-        DenseTrainer trainer,
-        CancellationToken cancellationToken
-    ) => trainer.Evaluate(Math.Min(Scored, examples.Count), cancellationToken);
 }

@@ -18,6 +18,7 @@ internal static class AccessTable
         GET /api/v1/datasets/{name}
         GET /api/v1/datasets/{name}/versions/{version}
         GET /api/v1/datasets/{name}/versions/{version}/rows
+        GET /api/v1/datasets/{name}/versions/{version}/images/{sha256}
         GET /api/v1/datasets/{name}/versions/{version}/export
         GET /api/v1/datasets/{name}/versions/{version}/expectations
         POST /api/v1/runs/template <- {"dataset":"$","targets":["y"]}

@@ -1,0 +1,54 @@
+using OrleansMl.Client.Federated.Training;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+
+namespace OrleansMl.Cli.Federated.Simulation;
+
+/// <summary>Trains dense layers in managed code, where the job has no training graph or this machine has no ONNX Runtime.</summary>
+internal static class DenseSimulation
+{
+    public static async Task<SimulationModel> PrepareAsync(
+        CliSession session,
+        FederatedJobSnapshot job,
+        SimulationSource source
+    )
+    {
+        var signature = job.Spec.Model.Start is { } start
+            ? (
+                await session.Client.Models.GetVersionAsync(
+                    start.Name,
+                    $"{start.Version}",
+                    session.Stopping
+                )
+            ).Signature
+            : null;
+        string[] names = [.. signature?.Inputs.Select(input => input.Column ?? input.Name) ?? []];
+        var order = source.MatchByName(names) ?? source.MatchByPosition(session, names);
+        return new SimulationModel(
+            signature?.ClassLabels ?? [],
+            order,
+            rows => new ManagedTraining(Pack(source, order, rows)).TrainAsync
+        );
+    }
+
+    private static ExampleSet Pack(SimulationSource source, int[] order, SimulationRow[] rows)
+    {
+        var inputs = Concatenate(order);
+        var width = inputs.Length / rows.Length;
+        return rows[0].Class is null
+            ? new ExampleSet(inputs, width, Concatenate([source.Inputs]), outputs: 1)
+            : new ExampleSet(inputs, width, Array.ConvertAll(rows, row => row.Class!.Value));
+
+        float[] Concatenate(int[] columns) =>
+            [
+                .. rows.SelectMany(row => columns.Select(column => Read(row, column)))
+                    .SelectMany(numbers => numbers),
+            ];
+
+        float[] Read(SimulationRow row, int column) =>
+            SimulationSource.NumbersOf(row.Values[column])
+            ?? throw new InvalidInputException(
+                $"data: column '{source.Columns[column].Name}' contains '{source.TextOf(row, column)}'; expected a number, an image or a vector."
+            );
+    }
+}

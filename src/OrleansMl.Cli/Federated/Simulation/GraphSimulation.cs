@@ -1,0 +1,196 @@
+using System.Net;
+using OrleansMl.Client;
+using OrleansMl.Client.Federated;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Preprocessing;
+using OrleansMl.Devices;
+using OrleansMl.Devices.Files;
+using OrleansMl.Devices.Graphs;
+using OrleansMl.Devices.Inputs;
+
+namespace OrleansMl.Cli.Federated.Simulation;
+
+/// <summary>Trains with the device SDK's trainer. All devices share one download, one session per graph and the frozen encoder's outputs.</summary>
+internal sealed class GraphSimulation(CliSession session, SimulationSource source) : IDisposable
+{
+    private const long FeatureBytes = 2L << 30;
+    private const long MaxPhotoBytes = 2L << 30;
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("oml-simulate-");
+    private GraphModel? _model;
+
+    /// <summary>Downloads and loads the job's graph. Returns null if the job must be trained as a dense network instead.</summary>
+    public async Task<SimulationModel?> PrepareAsync(DeviceSession device, string job)
+    {
+        var downloads = new JobDownloads(
+            device,
+            job,
+            new FileCache(_folder.FullName),
+            new Interruption(session.Stopping)
+        );
+        if (await FindModelAsync(downloads) is not { Graph: { } graph } plan)
+            return null;
+
+        try
+        {
+            _model = new GraphModel(
+                await downloads.FetchAsync(graph),
+                _folder.FullName,
+                threads: 1,
+                FeatureBytes
+            );
+            _model.Load(_model.Manifest.Training);
+        }
+        catch (NotSupportedException error) when (plan.Network is not null)
+        {
+            session.Note($"note: training without ONNX Runtime. {error.Message}");
+            return null;
+        }
+        catch (NotSupportedException error)
+        {
+            throw new InvalidInputException(
+                $"this machine cannot simulate job '{job}'. {error.Message}",
+                error
+            );
+        }
+
+        string[] names = [.. _model.Manifest.Inputs.Select(input => input.Name).Distinct()];
+        if (names.Length == source.Inputs)
+            return await ConnectAsync(_model, names);
+
+        // A dense network takes the concatenated numbers of any columns.
+        return plan.Network is not null
+            ? null
+            : throw new InvalidInputException(
+                $"data.inputs: expected the model's inputs ({string.Join(", ", names)}), got {string.Join(", ", source.Columns.Take(source.Inputs).Select(column => column.Name))}."
+            );
+    }
+
+    public void Dispose()
+    {
+        _model?.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    private async Task<DevicePlanModel?> FindModelAsync(JobDownloads downloads)
+    {
+        try
+        {
+            return (await downloads.GetModelAsync()).Model;
+        }
+        catch (OrleansMlException error) when (error.Status is HttpStatusCode.NotFound)
+        {
+            // Clusters before release 0.4.0 lack the route.
+            session.Note(
+                $"warning: the devices cannot download the job's training graph, so they can train only dense layers. Check that 'labels' and the enrolment token's project match the job. {error.Message}"
+            );
+            return null;
+        }
+    }
+
+    /// <summary>Connects the source's columns to the model's inputs and targets.</summary>
+    private async Task<SimulationModel> ConnectAsync(GraphModel model, string[] names)
+    {
+        var order = source.MatchByName(names) ?? source.MatchByPosition(session, names);
+        var columns = names.Zip(order).ToDictionary();
+        var targets = model.Manifest.Targets;
+        var target =
+            targets.FirstOrDefault(each =>
+                targets.Count == 1 || each.Name == source.Columns[source.Inputs].Name
+            )
+            ?? throw new InvalidInputException(
+                $"data.target: expected one of the model's targets ({string.Join(", ", targets.Select(each => each.Name))}), got '{source.Columns[source.Inputs].Name}'."
+            );
+        foreach (var each in targets)
+            columns[each.Name] = each == target ? source.Inputs : source.IndexOf(each.Name);
+
+        foreach (
+            var images in model.Columns.OfType<ImageColumn>().GroupBy(image => columns[image.Name])
+        )
+        {
+            if (source.Columns[images.Key].Kind is ColumnKind.ImageFile)
+                await DecodeAsync(images.Key, images.First(), isShared: images.Skip(1).Any());
+        }
+
+        var readers = model.Columns.ToLookup(column => column.Name);
+        return new SimulationModel(target.Classes ?? [], order, CreateTraining);
+
+        LocalTraining CreateTraining(SimulationRow[] rows)
+        {
+            session.Stopping.ThrowIfCancellationRequested();
+            var examples = Array.ConvertAll(rows, row => Encode(row, readers, columns, target));
+            return (task, token) =>
+                Task.Run(
+                    new GraphTrainer(model, examples, task, new Interruption(token)).Run,
+                    token
+                );
+        }
+    }
+
+    /// <summary>Encodes an example once for all rounds. A column that the model reads twice is only validated.</summary>
+    private Example Encode(
+        SimulationRow row,
+        ILookup<string, Column> readers,
+        Dictionary<string, int> columns,
+        DeviceTarget target
+    )
+    {
+        var example = new Example();
+        foreach (var reading in readers)
+        {
+            var column = columns[reading.Key];
+            example[reading.Key] =
+                reading.Key == target.Name && row.Class is { } index ? target.Classes![index]
+                : row.Values[column] is bool
+                && source.TextOf(row, column) is var word
+                && reading.All(reader => reader.Takes(word))
+                    ? word
+                : row.Values[column];
+            if (reading.Select(reader => reader.Encode(example, row.Number)).ToList() is [var cell])
+                example[reading.Key] = cell;
+        }
+        return example;
+    }
+
+    /// <summary>Replaces each file's hash with its pixels at the model's size.</summary>
+    private Task DecodeAsync(int column, ImageColumn image, bool isShared)
+    {
+        var size = image.Resize;
+        if (isShared)
+            throw new InvalidInputException(
+                $"data.inputs: the model reads the image files of '{image.Name}' twice, which a simulation does not support."
+            );
+        if ((long)size.Length() * source.Rows.Count > MaxPhotoBytes)
+            throw new InvalidInputException(
+                $"data: {source.Rows.Count:N0} images of {size.Width} × {size.Height} pixels exceed a simulation's limit of {MaxPhotoBytes >> 30} GiB. Set data.most to at most {MaxPhotoBytes / size.Length()}."
+            );
+
+        var dataset = source.Dataset!.Value;
+        return Parallel.ForEachAsync(
+            source.Rows,
+            session.Stopping,
+            async (row, token) =>
+            {
+                if (row.Values[column] is not string hash)
+                    return;
+
+                var file = await session.Client.Datasets.GetImageAsync(
+                    dataset.Name,
+                    dataset.Version,
+                    hash,
+                    token
+                );
+                row.Values[column] = new DecodedImage(
+                    ModelPixels.Decode(file, $"The image of example {row.Number}", size),
+                    size.Width,
+                    size.Height
+                )
+                {
+                    IsResized = true,
+                };
+            }
+        );
+    }
+}

@@ -1,0 +1,156 @@
+using OrleansMl.Client;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Simulation;
+
+namespace OrleansMl.Cli.Federated.Simulation;
+
+/// <summary>Runs a job with simulated devices. A job that the simulation submitted never outlives it.</summary>
+internal sealed class SimulationRun(
+    CliSession session,
+    SimulationSpec spec,
+    SimulationSource source,
+    byte[] secret,
+    string? enrolment
+)
+{
+    private readonly SimulationStatistics _statistics = new();
+
+    public async Task<int> JoinAsync(string name)
+    {
+        var job = await session.Client.Federated.GetAsync(name, session.Stopping);
+        return await RunAsync(job);
+    }
+
+    public async Task<int> SubmitAsync(string definition)
+    {
+        // An interrupted request could start the job without this process knowing.
+        session.Stopping.ThrowIfCancellationRequested();
+        var job = await session.Client.Federated.SubmitAsync(definition, CancellationToken.None);
+        var code = ExitCodes.Interrupted;
+        try
+        {
+            if (job.Phase is FederatedJobPhase.Cancelled)
+            {
+                session.Note($"note: resuming job '{job.Spec.Name}', which had been cancelled");
+                job = await session.Client.Federated.ResumeAsync(
+                    job.Spec.Name,
+                    CancellationToken.None
+                );
+            }
+            return code = await RunAsync(job);
+        }
+        finally
+        {
+            if (code == ExitCodes.Interrupted)
+                await CancelAsync(job.Spec.Name);
+        }
+    }
+
+    private async Task<int> RunAsync(FederatedJobSnapshot job)
+    {
+        var name = job.Spec.Name;
+        FlText.Notes(session, job);
+        if (job.Phase >= FederatedJobPhase.Succeeded)
+            return await ShowEndedAsync(name);
+
+        WarnAboutJob(job);
+        var population = new SimulatedPopulation(spec, _statistics);
+        var sessions = await population.RegisterAsync(
+            session.Client,
+            name,
+            secret,
+            enrolment,
+            session.Stopping
+        );
+        if (job.Phase is FederatedJobPhase.Preparing && !session.Json)
+            session.Line(FlText.Phase(job.Phase));
+        while (job.Phase is FederatedJobPhase.Preparing)
+            job = await session.Client.Federated.WaitAsync(name, job.Revision, session.Stopping);
+        if (job.Phase >= FederatedJobPhase.Succeeded)
+            return await FollowAsync(name, session.Stopping);
+
+        using var graphs = new GraphSimulation(session, source);
+        var model =
+            await graphs.PrepareAsync(sessions[0], name)
+            ?? await DenseSimulation.PrepareAsync(session, job, source);
+        var examples = new SimulationExamples(spec, source, model);
+        population.Equip(
+            sessions,
+            [.. examples.Deal(population.Attackers).Select(model.CreateTraining)],
+            spec.Attack.Backdoor is { } trigger
+                ? model.CreateTraining(examples.Probe(trigger))
+                : null
+        );
+        if (!session.Json)
+            session.Line(
+                $"{TextFormat.Count(spec.Devices)} devices with {TextFormat.Count(source.Rows.Count)} examples are participating in job {name}"
+            );
+
+        var code = await TrainAsync(population, job);
+        session.Result(_statistics, () => _statistics.Show(session));
+        return code;
+    }
+
+    private async Task<int> TrainAsync(SimulatedPopulation population, FederatedJobSnapshot job)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(session.Stopping);
+        var devices = population.RunAsync(
+            job.Spec.Cohort,
+            session.Environment.TimeProvider,
+            end.Token
+        );
+        var follow = FollowAsync(job.Spec.Name, end.Token);
+
+        // Devices work until the job has ended, so they finish first only if one of them failed.
+        var first = await Task.WhenAny(devices, follow);
+        await end.CancelAsync();
+        await Task.WhenAll(devices, follow).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first;
+        return await follow;
+    }
+
+    private Task<int> FollowAsync(string job, CancellationToken cancellationToken) =>
+        spec.Running is null
+            ? FlFollower.FollowToEndAsync(session, job, eachChange: false, cancellationToken)
+            : FlFollower.FollowAsync(session, job, eachChange: false, cancellationToken);
+
+    private async Task CancelAsync(string name)
+    {
+        try
+        {
+            var job = await session.Client.Federated.CancelAsync(name, CancellationToken.None);
+            if (job.Phase is FederatedJobPhase.Cancelled)
+                session.Note($"job '{name}' was cancelled; run the simulation again to resume it");
+        }
+        catch (OrleansMlException error)
+        {
+            session.Note(
+                $"warning: job '{name}' could not be cancelled; stop it with 'oml fl cancel {name}'. {error.Message}"
+            );
+        }
+    }
+
+    /// <summary>Shows the stored results. Submitting the same definition again returns the existing job instead of running it.</summary>
+    private async Task<int> ShowEndedAsync(string job)
+    {
+        var code = await FlFollower.FollowAsync(session, job, eachChange: false, session.Stopping);
+        session.Result(_statistics, () => { });
+        session.Note(
+            $"warning: nothing was simulated, because job '{job}' had already ended. These results are from its earlier run. To simulate again, change 'name' in the job's file."
+        );
+        return code;
+    }
+
+    private void WarnAboutJob(FederatedJobSnapshot job)
+    {
+        if (spec.Running is null && job.LastRound is { } last)
+            session.Note(
+                $"warning: job '{job.Spec.Name}' already exists and continues after round {last.Round}. To start from scratch, change 'name' in the job's file."
+            );
+
+        if (spec.Devices < job.Spec.Cohort.Quorum)
+            session.Note(
+                $"warning: 'devices' is {spec.Devices}, but the job's 'cohort.quorum' is {job.Spec.Cohort.Quorum}. No round can succeed unless other devices join. Raise 'devices', or lower the quorum in a job with a new name."
+            );
+    }
+}

@@ -1,0 +1,185 @@
+using System.Numerics.Tensors;
+using System.Text.Json;
+using OrleansMl.Cli.Datasets;
+using OrleansMl.Cli.Serving;
+using OrleansMl.Client;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Federated.Simulation;
+using OrleansMl.Devices;
+using DatasetReference = OrleansMl.Cli.Datasets.DatasetReference;
+
+namespace OrleansMl.Cli.Federated.Simulation;
+
+/// <summary>The raw examples of a simulation, which are read before the job is submitted.</summary>
+/// <param name="Columns">The inputs, then the target, then the dataset's other scalar columns, which may be further targets.</param>
+/// <param name="Inputs">The number of input columns, which is also the target's position.</param>
+/// <param name="Rows">At least one.</param>
+/// <param name="Dataset">The version that was read, or null for IDX files.</param>
+internal sealed record SimulationSource(
+    List<DatasetColumn> Columns,
+    int Inputs,
+    List<SimulationRow> Rows,
+    DatasetVersionId? Dataset
+)
+{
+    /// <exception cref="InvalidInputException">A file is damaged, or the two do not belong together.</exception>
+    public static async Task<SimulationSource> ReadFilesAsync(
+        SimulationData data,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var images = await IdxFile.ReadAsync(Path.Combine(folder, data.Images!), cancellationToken);
+        var classes = await IdxFile.ReadAsync(
+            Path.Combine(folder, data.Classes!),
+            cancellationToken
+        );
+        if (classes.ItemSize != 1 || classes.Count != images.Count || images.Count == 0)
+            throw new InvalidInputException(
+                $"'{data.Images}' contains {images.Count} images, but the labels in '{data.Classes}' have shape [{string.Join(',', classes.Shape)}]. There must be at least one image, and exactly one label per image."
+            );
+
+        int[] shape = [.. images.Shape.Skip(1)];
+        var rows = Enumerable
+            .Range(0, data.Most == 0 ? images.Count : Math.Min(data.Most, images.Count))
+            .Select(i => new SimulationRow(
+                i,
+                [ToImage(images.Items(i, 1), shape), (long)classes.Items(i, 1).Span[0]]
+            ));
+        return new SimulationSource(
+            [
+                new() { Name = "image", Kind = ColumnKind.Image },
+                new() { Name = "label", Kind = ColumnKind.Integer },
+            ],
+            Inputs: 1,
+            [.. rows],
+            Dataset: null
+        );
+    }
+
+    /// <exception cref="InvalidInputException">A column is missing, or the split is empty.</exception>
+    public static async Task<SimulationSource> ReadDatasetAsync(
+        OrleansMlClient client,
+        SimulationData data,
+        CancellationToken cancellationToken
+    )
+    {
+        var reference = DatasetReference.Parse(data.Dataset!);
+        var dataset = await client.Datasets.GetVersionAsync(
+            reference.Name,
+            reference.Version,
+            cancellationToken
+        );
+        List<DatasetColumn> columns =
+        [
+            .. data
+                .Inputs.Append(data.Target)
+                .Select(name =>
+                    dataset.Schema.FirstOrDefault(column => column.Name == name)
+                    ?? throw Missing(name, dataset.Schema)
+                ),
+        ];
+        columns.AddRange([
+            .. dataset.Schema.Where(column => column.Shape.Count == 0).Except(columns),
+        ]);
+
+        var rows = await DatasetRows
+            .ReadAsync(
+                client,
+                new DatasetReference(dataset.Id.Name, dataset.Id.Version),
+                data.Split,
+                cancellationToken
+            )
+            .Take(data.Most == 0 ? int.MaxValue : data.Most)
+            .Select(
+                (row, i) =>
+                    new SimulationRow(
+                        i,
+                        [
+                            .. columns.Select(column =>
+                                Read(DatasetRows.Value(row, column.Name), column)
+                            ),
+                        ]
+                    )
+            )
+            .ToListAsync(cancellationToken);
+        return rows.Count > 0
+            ? new SimulationSource(columns, data.Inputs.Count, rows, dataset.Id)
+            : throw new InvalidInputException(
+                $"dataset {data.Dataset} has no rows in split {data.Split}."
+            );
+    }
+
+    /// <summary>Returns a value's numbers as a new array, or null if it is text or missing.</summary>
+    public static float[]? NumbersOf(object? value) =>
+        value switch
+        {
+            DecodedImage image => Widen(image.Pixels.Span),
+            float[] vector => [.. vector],
+            bool or long or double => [((IConvertible)value).ToSingle(null)],
+            _ => null,
+        };
+
+    public int IndexOf(string name) =>
+        Columns.FindIndex(column => column.Name == name) is >= 0 and var index
+            ? index
+            : throw Missing(name, Columns);
+
+    /// <summary>Returns a value as a category. Models know booleans by the words that the imported file used.</summary>
+    public string TextOf(SimulationRow row, int column) =>
+        row.Values[column] is bool flag
+            ? CategoryText.Of(Columns[column], flag)
+            : $"{row.Values[column] ?? "null"}";
+
+    /// <summary>Returns the input column for each of the model's inputs, or null if their names differ.</summary>
+    public int[]? MatchByName(IReadOnlyList<string> names) =>
+        Columns.Take(Inputs).Select(column => column.Name).ToHashSet().SetEquals(names)
+            ? [.. names.Select(IndexOf)]
+            : null;
+
+    /// <summary>Returns the input columns in their own order, with a note.</summary>
+    public int[] MatchByPosition(CliSession session, IReadOnlyList<string> names)
+    {
+        if (Dataset is not null && names.Count > 0)
+            session.Note(
+                $"note: the column names in 'data.inputs' differ from the model's input names, so the columns are matched by position. The model's inputs are, in order: {string.Join(", ", names)}."
+            );
+        return [.. Enumerable.Range(0, Inputs)];
+    }
+
+    private static InvalidInputException Missing(string name, IEnumerable<DatasetColumn> columns) =>
+        new(
+            $"the dataset has no column '{name}'. Available columns: {string.Join(", ", columns.Select(column => column.Name))}."
+        );
+
+    private static object? Read(JsonElement value, DatasetColumn column) =>
+        column.Kind switch
+        {
+            _ when value.ValueKind is JsonValueKind.Null => null,
+            ColumnKind.Vector => value.EnumerateArray().Select(item => item.GetSingle()).ToArray(),
+            ColumnKind.Image => ToImage(
+                value
+                    .EnumerateArray()
+                    .SelectMany(line => line.EnumerateArray())
+                    .SelectMany(pixel => pixel.EnumerateArray())
+                    .Select(item => item.GetByte())
+                    .ToArray(),
+                column.Shape
+            ),
+            _ => Example.FromJson(value),
+        };
+
+    private static object ToImage(ReadOnlyMemory<byte> pixels, IReadOnlyList<int> shape) =>
+        shape is [_, _] or [_, _, 1 or 3 or 4]
+            ? new DecodedImage(pixels, shape[1], shape[0])
+            : Widen(pixels.Span);
+
+    private static float[] Widen(ReadOnlySpan<byte> pixels)
+    {
+        var values = new float[pixels.Length];
+        TensorPrimitives.ConvertTruncating<byte, float>(pixels, values);
+        return values;
+    }
+}

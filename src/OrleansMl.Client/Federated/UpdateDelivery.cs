@@ -1,0 +1,89 @@
+using System.Net;
+using OrleansMl.Updates.Secure;
+
+namespace OrleansMl.Client.Federated;
+
+/// <summary>Sends a finished update. If the device is interrupted or offline, the update stays in the journal.</summary>
+internal sealed class UpdateDelivery(DeviceConnection connection, DeviceSessionOptions options)
+{
+    private readonly DeviceMemory _memory = new(options.Store);
+    private readonly RoundJournal? _journal = options.Journal;
+
+    /// <summary>Returns the outcome for an error that ends only this round, or null for any other error.</summary>
+    public static RoundOutcome? AsRejection(Exception error, string? job) =>
+        error switch
+        {
+            SecureFailedException => new RoundOutcome
+            {
+                Job = job,
+                Refusal = RoundOutcome.Unsafe,
+                Reason = error.Message,
+                RetryAfter = DeviceSession.Pause,
+            },
+            OrleansMlException
+            {
+                Status: HttpStatusCode.Conflict
+                    or HttpStatusCode.UnprocessableEntity
+                    or HttpStatusCode.Forbidden
+            } e => new RoundOutcome
+            {
+                Job = job,
+                Refusal = e.Reason ?? e.Code,
+                Reason = e.Message,
+                RetryAfter = e.RetryAfter ?? DeviceSession.Pause,
+            },
+            _ => null,
+        };
+
+    public async Task<RoundOutcome> SendAsync(
+        PendingUpdate update,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var round = update.Task.Plan!.Secure is null
+                ? await SendPlainAsync(update, cancellationToken)
+                : await new SecureTurn(connection, update, _journal, options.Identity).SendAsync(
+                    cancellationToken
+                );
+            foreach (var (name, content) in update.State)
+                await _memory.WriteFileAsync(name, update.Task.Job!, content, cancellationToken);
+
+            await ForgetAsync();
+            return new RoundOutcome
+            {
+                Job = update.Task.Job,
+                Round = round,
+                Model = update.Model,
+            };
+        }
+        catch (Exception error)
+            when (error is not (OperationCanceledException or IOException)
+                && !DeviceSession.IsTemporary(error)
+            )
+        {
+            await ForgetAsync();
+            if (AsRejection(error, update.Task.Job) is { } outcome)
+                return outcome;
+            throw;
+        }
+    }
+
+    private async Task<int> SendPlainAsync(
+        PendingUpdate update,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_journal is not null)
+            await _journal.SaveAsync(update);
+        var response = await connection.SendUpdateAsync(
+            update.Task.Task!,
+            update.File!,
+            cancellationToken
+        );
+        return response.Round;
+    }
+
+    private Task ForgetAsync() => _journal?.ClearAsync() ?? Task.CompletedTask;
+}

@@ -1,0 +1,76 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Secure;
+
+namespace OrleansMl.Devices;
+
+/// <summary>The optional settings of a <see cref="Device"/>.</summary>
+public sealed record DeviceOptions
+{
+    /// <summary>The token that lets a new device enrol. A local cluster without API keys needs none.</summary>
+    public string? EnrolmentToken { get; init; }
+
+    /// <summary>Up to 16 labels by which jobs select devices, such as <c>platform: android</c>.</summary>
+    public IReadOnlyDictionary<string, string> Labels { get; init; } =
+        new Dictionary<string, string>();
+
+    /// <summary>
+    /// Returns whether the device may work now, for example while it is charging on an unmetered network. It is called on a background
+    /// thread before each check-in, during the model's download and before each training step, so it must be quick.
+    /// </summary>
+    public Func<bool>? MayTrain { get; init; }
+
+    /// <summary>The memory available for training. The device declines a job whose estimate is higher. By default, there is no limit.</summary>
+    public long? MemoryBytes { get; init; }
+
+    /// <summary>The operators of a reduced ONNX Runtime build. The device declines a job that needs others. By default, all are available.</summary>
+    public IReadOnlyList<string>? Operators { get; init; }
+
+    /// <summary>The number of threads that ONNX Runtime uses, 1 to 256. The default is 1.</summary>
+    public int Threads { get; init; } = 1;
+
+    /// <summary>
+    /// How long a check-in waits for a task, 0 to 60 s. By default, <see cref="Device.TakePartAsync"/> does not wait, and
+    /// <see cref="Device.RunAsync"/> waits 15 s.
+    /// </summary>
+    public TimeSpan? LongPollTimeout { get; init; }
+
+    /// <summary>Proof from the platform that the app is genuine, for clusters that check it.</summary>
+    public string? Attestation { get; init; }
+
+    /// <summary>Returns the certified key for a device number. Only jobs with <c>secure.mode: active</c> need it.</summary>
+    public Func<long, IDeviceIdentity>? Identity { get; init; }
+
+    /// <summary>The handler that sends requests, for example the platform's own. The device does not dispose it.</summary>
+    public HttpMessageHandler? MessageHandler { get; init; }
+
+    /// <summary>The clock for timeouts and for the waits between check-ins.</summary>
+    public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+
+    internal void Validate()
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Threads);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Threads, 256);
+        if (MemoryBytes is { } memoryBytes)
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(memoryBytes);
+        if (LongPollTimeout is { } longPollTimeout)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(longPollTimeout, TimeSpan.Zero);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(
+                longPollTimeout,
+                TimeSpan.FromMinutes(1)
+            );
+        }
+    }
+
+    /// <summary>Returns why these limits rule out a job's graph, or null if they do not.</summary>
+    internal string? FindLack(DeviceGraph graph)
+    {
+        if (graph.MemoryBytes > MemoryBytes)
+            return $"The job needs {graph.MemoryBytes:N0} bytes of memory, but this device offers {MemoryBytes:N0}.";
+
+        return
+            Operators is not null && graph.Operators.Except(Operators).ToList() is [_, ..] missing
+            ? $"The job needs operators that this device lacks: {string.Join(", ", missing)}."
+            : null;
+    }
+}

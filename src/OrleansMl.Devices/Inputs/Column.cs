@@ -1,0 +1,72 @@
+using Microsoft.ML.OnnxRuntime;
+using Microsoft.ML.OnnxRuntime.Tensors;
+using OrleansMl.Contracts;
+
+namespace OrleansMl.Devices.Inputs;
+
+/// <summary>Converts one column of raw examples to graph inputs. Thread-safe.</summary>
+internal abstract class Column(string name, string tensor, string datatype)
+{
+    public string Name => name;
+
+    /// <summary>The graph inputs that the column feeds.</summary>
+    public virtual IEnumerable<string> Tensors => [tensor];
+
+    /// <summary>Whether cells of different lengths can share a batch.</summary>
+    public virtual bool IsPadded => false;
+
+    protected TensorElementType Type { get; } = Elements.ParseType(datatype);
+
+    /// <summary>Stacks cells of equal shape into one tensor.</summary>
+    public static OrtValue Stack(TensorElementType type, Cell[] cells)
+    {
+        long[] shape = [cells.Length, .. cells[0].Shape];
+        if (type is TensorElementType.String)
+        {
+            var strings = OrtValue.CreateTensorWithEmptyStrings(
+                OrtAllocator.DefaultInstance,
+                shape
+            );
+            foreach (var (index, text) in cells.SelectMany(cell => cell.Strings!).Index())
+                strings.StringTensorSetElementAt(text.AsSpan(), index);
+            return strings;
+        }
+
+        var batch = OrtValue.CreateAllocatedTensorValue(OrtAllocator.DefaultInstance, type, shape);
+        var data = batch.GetTensorMutableRawData();
+        for (var row = 0; row < cells.Length; row++)
+            cells[row].Data.Span.CopyTo(data[(row * cells[0].Data.Length)..]);
+        return batch;
+    }
+
+    /// <summary>Encodes an example's value. A <see cref="Cell"/> from an earlier call is returned as it is.</summary>
+    /// <exception cref="InvalidInputException">The value does not fit the model.</exception>
+    public Cell Encode(IReadOnlyDictionary<string, object?>? example, int index)
+    {
+        if (example is null)
+            throw new InvalidInputException($"Example {index} is null.");
+
+        var isPresent = example.TryGetValue(name, out var value);
+        try
+        {
+            return value as Cell ?? Encode(RawValue.Unwrap(value));
+        }
+        catch (InvalidInputException error)
+        {
+            throw new InvalidInputException(
+                isPresent
+                    ? $"Example {index}, column '{name}': {error.Message}"
+                    : $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}.",
+                error
+            );
+        }
+    }
+
+    /// <summary>Whether the column reads this string as text or as a class.</summary>
+    public virtual bool Takes(string word) => Type is TensorElementType.String;
+
+    /// <summary>Creates one of <see cref="Tensors"/> for a batch.</summary>
+    public virtual OrtValue CreateTensor(string tensorName, Cell[] cells) => Stack(Type, cells);
+
+    protected abstract Cell Encode(object? value);
+}

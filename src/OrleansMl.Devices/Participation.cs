@@ -1,0 +1,196 @@
+using OrleansMl.Client;
+using OrleansMl.Client.Federated;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Devices.Files;
+using OrleansMl.Devices.Graphs;
+
+namespace OrleansMl.Devices;
+
+/// <summary>Runs a device's check-ins. Downloads and checks come first, so that a device does not occupy a place in a round that it cannot fill.</summary>
+internal sealed class Participation(
+    string job,
+    DeviceOptions options,
+    FileCache cache,
+    LocalModel local
+) : IDisposable
+{
+    private const long FeatureBytes = 64 << 20;
+
+    // Checking all examples would decode a whole photo library for a check-in that may get no task.
+    private const int CheckedExamples = 16;
+
+    private (DeviceFile File, GraphModel Model)? _graphs;
+
+    /// <exception cref="NotSupportedException">The device cannot run the job.</exception>
+    public async Task<RoundOutcome> TakePartAsync(
+        DeviceSession session,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> examples,
+        TimeSpan wait,
+        Interruption interruption
+    )
+    {
+        var token = interruption.Token;
+        if (await session.ResumeAsync(token) is { } resumed)
+            return resumed.Refusal is UpdateRefusals.RoundClosed or OrleansMlErrorCodes.Conflict
+                ? resumed with
+                {
+                    RetryAfter = TimeSpan.Zero,
+                }
+                : resumed;
+
+        var downloads = new JobDownloads(session, job, cache, interruption);
+        try
+        {
+            var current = await downloads.GetModelAsync();
+            if (current.Ended)
+                return await EndAsync(downloads, current, token);
+
+            // The cluster counts the devices that decline, for the job's operator.
+            if (current.Model.Graph is { } needs && options.FindLack(needs) is not null)
+                return await CheckInAsync(session, examples, TimeSpan.Zero, interruption);
+
+            var graph = RequireSupport(current.Model);
+            await local.DownloadAsync(downloads, current, needsLatest: false, token);
+            if (examples.Count == 0)
+                return new RoundOutcome
+                {
+                    Reason = "The device has no examples.",
+                    RetryAfter = DeviceSession.Pause,
+                };
+
+            var model = await LoadAsync(graph, token);
+            Check(model, examples, token);
+            var outcome = await CheckInAsync(session, examples, wait, interruption);
+            return !outcome.Accepted && await downloads.GetModelAsync() is { Ended: true } last
+                ? await EndAsync(downloads, last, token)
+                : outcome;
+        }
+        catch (OrleansMlException error) when (error.Code is OrleansMlErrorCodes.Conflict)
+        {
+            // The job ended before it had a model.
+            return new RoundOutcome { Ended = true, Reason = error.Message };
+        }
+        catch (OrleansMlException error) when (error.Code is OrleansMlErrorCodes.NotFound)
+        {
+            // An app may ship before its job is submitted.
+            return new RoundOutcome { Reason = error.Message, RetryAfter = DeviceSession.Pause };
+        }
+    }
+
+    /// <summary>Frees the training graph's memory, but keeps the frozen encoder's outputs.</summary>
+    public void Unload() => _graphs?.Model.Unload();
+
+    public void Dispose() => _graphs?.Model.Dispose();
+
+    private static void Check(
+        GraphModel model,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> examples,
+        CancellationToken cancellationToken
+    )
+    {
+        for (var i = 0; i < Math.Min(examples.Count, CheckedExamples); i++)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var example = examples[i];
+            foreach (var column in model.Columns)
+                column.Encode(example, i);
+        }
+
+        // A misspelled name would otherwise train on missing values.
+        foreach (var input in model.Manifest.Inputs.Where(input => input.Optional))
+        {
+            if (!Enumerable.Range(0, examples.Count).Any(i => examples[i].ContainsKey(input.Name)))
+                throw new InvalidInputException(
+                    $"No example has the column '{input.Name}'. Example 0 has: {string.Join(", ", examples[0].Keys)}. If the value is always missing, set it to null."
+                );
+        }
+    }
+
+    private Task<RoundOutcome> CheckInAsync(
+        DeviceSession session,
+        IReadOnlyList<IReadOnlyDictionary<string, object?>> examples,
+        TimeSpan wait,
+        Interruption interruption
+    )
+    {
+        interruption.Check();
+        var request = new CheckInRequest
+        {
+            WaitSeconds = (int)Math.Ceiling(wait.TotalSeconds),
+            MemoryBytes = options.MemoryBytes,
+            Operators = options.Operators,
+        };
+        return session.TakePartAsync(request, GetWeightsAsync, TrainAsync, interruption.Token);
+
+        Task<byte[]> GetWeightsAsync(CheckInAnswer task)
+        {
+            interruption.Check();
+            return RequireSupport(task.Plan!.Model).Manifest == _graphs?.File
+                ? local.GetWeightsAsync(session.Connection, task, interruption.Token)
+                : throw new OrleansMlException(
+                    $"The graph of job '{job}' changed during the check-in."
+                );
+        }
+
+        Task<LocalUpdate> TrainAsync(LocalTask task, CancellationToken token) =>
+            Task.Factory.StartNew(
+                new GraphTrainer(_graphs!.Value.Model, examples, task, interruption).Run,
+                token,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+    }
+
+    private DeviceGraph RequireSupport(DevicePlanModel model)
+    {
+        var graph = LocalModel.GraphOf(model);
+        return (options.FindLack(graph) ?? NativeRuntime.Failure) is { } lack
+            ? throw new NotSupportedException(lack)
+            : graph;
+    }
+
+    private async Task<GraphModel> LoadAsync(DeviceGraph graph, CancellationToken cancellationToken)
+    {
+        if (_graphs is { } loaded && loaded.File == graph.Manifest)
+            return loaded.Model;
+
+        Unload();
+        var manifest = await cache.ReadManifestAsync(graph.Manifest, cancellationToken);
+        var spare = options.MemoryBytes - graph.MemoryBytes ?? FeatureBytes;
+        var model = new GraphModel(manifest, cache.Folder, options.Threads, spare);
+        try
+        {
+            model.Load(manifest.Training);
+            if (manifest.Features is { } encoder)
+                model.Load(encoder);
+        }
+        catch
+        {
+            model.Dispose();
+            throw;
+        }
+
+        _graphs = (graph.Manifest, model);
+        return model;
+    }
+
+    private async Task<RoundOutcome> EndAsync(
+        JobDownloads downloads,
+        CurrentModel model,
+        CancellationToken cancellationToken
+    )
+    {
+        var reason = $"Job '{job}' has ended.";
+        try
+        {
+            RequireSupport(model.Model);
+            await local.DownloadAsync(downloads, model, needsLatest: true, cancellationToken);
+        }
+        catch (NotSupportedException error)
+        {
+            reason += $" Its model was not downloaded. {error.Message}";
+        }
+        return new RoundOutcome { Ended = true, Reason = reason };
+    }
+}
