@@ -1,1 +1,9 @@
-export {};
+export { ClusterError, DeclinedError, ExampleError, OfflineError } from "./common/errors.js";
+export { Device } from "./device.js";
+export type { Example, Examples, Prediction, Value } from "./model/examples.js";
+export type { DecodedImage } from "./model/images.js";
+export type { OnnxRuntime } from "./model/runtime.js";
+export type { CallOptions, DeviceOptions, Outcome, RunOptions } from "./options.js";
+export type { DeviceIdentity } from "./secure/identity.js";
+export { IndexedDbStore } from "./storage/indexed-db-store.js";
+export { MemoryStore, type Store } from "./storage/store.js";

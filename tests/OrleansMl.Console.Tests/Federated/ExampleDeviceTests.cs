@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Playwright;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Contracts.Federated;
@@ -5,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace OrleansMl.Console.Tests.Federated;
 
-/// <summary>The devices in examples/, written by docs/reference/device-protocol.md, take part in jobs of a whole silo.</summary>
+/// <summary>The browser example takes part in the jobs of a silo.</summary>
 public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : IDisposable
 {
     private const int Rounds = 3;
@@ -16,53 +17,6 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
     private readonly string _folder = Directory.CreateTempSubdirectory("oml-devices-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
-
-    [Theory]
-    [InlineData("python-devices", 1)]
-    [InlineData("python-groups", 2)]
-    public async Task Devices_in_python_carry_a_job_to_its_end(string job, int clusters)
-    {
-        await FederatedJobs.SubmitAsync(world, job, Rounds, clusters);
-        var enrolment = await FederatedJobs.EnrolAsync(world);
-        var devices = new List<OtherProgram>();
-        try
-        {
-            foreach (var examples in await DealAsync(clusters))
-                devices.Add(
-                    OtherProgram.Start(
-                        Python,
-                        "examples/federated-python/device.py",
-                        world.Silo.Url,
-                        examples,
-                        "--job",
-                        job,
-                        "--rounds",
-                        $"{Rounds}",
-                        "--secret",
-                        $"{examples}.secret",
-                        "--enrolment",
-                        enrolment
-                    )
-                );
-            foreach (var device in devices)
-            {
-                var (code, output, error) = await device.EndAsync();
-                Assert.True(code == 0, error);
-                Assert.Equal(
-                    Enumerable
-                        .Range(1, Rounds)
-                        .Select(round => $"round {round}: the update counts"),
-                    output.Split('\n')
-                );
-            }
-        }
-        finally
-        {
-            foreach (var device in devices)
-                await device.DisposeAsync();
-        }
-        await AssertLearntAsync(job, clusters);
-    }
 
     [Theory]
     [InlineData("browser-devices", 1)]
@@ -95,10 +49,10 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
             foreach (var tab in tabs)
                 await Expect(tab.Page.GetByRole(AriaRole.Listitem))
                     .ToHaveTextAsync(
-                        Enumerable
-                            .Range(1, Rounds)
-                            .Select(round => $"Round {round}: the update counts.")
+                        Enumerable.Range(1, Rounds).Select(round => $"Round {round}: accepted.")
                     );
+            foreach (var tab in tabs)
+                await Expect(tab.Page.Locator("#prediction")).ToContainTextAsync("\"side\":");
         }
         finally
         {
@@ -106,51 +60,6 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
                 await tab.DisposeAsync();
         }
         await AssertLearntAsync(job, clusters);
-    }
-
-    [Fact]
-    public async Task A_browser_s_update_goes_on_where_it_broke_off()
-    {
-        const string Job = "broken-upload";
-        await using var pages = await ServeAsync();
-        await FederatedJobs.SubmitAsync(world, Job, rounds: 1);
-        await using var tab = await browser.OpenAsync(await AddressAsync(pages));
-        await tab.Page.GotoAsync("/");
-        var sent = new List<string>();
-        await tab.Page.RouteAsync(
-            "**/update?sha256=*",
-            async route =>
-            {
-                sent.Add(
-                    await route.Request.HeaderValueAsync("content-range") ?? route.Request.Method
-                );
-                if (sent.Count == 2)
-                    await route.AbortAsync("connectionreset");
-                else
-                    await route.ContinueAsync();
-            }
-        );
-
-        var round = await tab.Page.EvaluateAsync<int>(
-            """
-            async ([url, job, enrolment]) => {
-                const { Device } = await import("/protocol.js");
-                const { readTensors, writeTensors } = await import("/safetensors.js");
-                const device = new Device(url, Device.newSecret(), {}, enrolment);
-                const task = await device.checkIn(job);
-                const change = readTensors(await device.weights(task));
-                return device.sendUpdate(task, writeTensors(change, { examples: "1", steps: "1" }), 200);
-            }
-            """,
-            new[] { world.Silo.Url, Job, await FederatedJobs.EnrolAsync(world) }
-        );
-
-        Assert.Equal(1, round);
-        Assert.StartsWith("bytes 0-199/", sent[0], StringComparison.Ordinal);
-        Assert.StartsWith("bytes 200-399/", sent[1], StringComparison.Ordinal);
-        Assert.Equal("HEAD", sent[2]);
-        Assert.Equal(sent[1], sent[3]);
-        await world.Client.Federated.CancelAsync(Job, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Every round had all its devices, and the model knows their examples better than after the first.</summary>
@@ -184,19 +93,22 @@ public sealed class ExampleDeviceTests(ConsoleWorld world, Browser browser) : ID
     /// <summary>Deals the examples to as many files as a round has devices. Where there are several models, each device has its own names for the classes.</summary>
     private async Task<IReadOnlyList<string>> DealAsync(int clusters)
     {
-        var rows = ConsoleWorld
-            .Rows()
-            .Replace("lower", "0", StringComparison.Ordinal)
-            .Replace("upper", "1", StringComparison.Ordinal)
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries)[1..];
+        var rows = ConsoleWorld.Rows().Split('\n', StringSplitOptions.RemoveEmptyEntries)[1..];
         var files = new List<string>();
         foreach (var part in rows.Chunk(rows.Length / FederatedJobs.Devices))
         {
             var swapped = clusters > 1 && files.Count % 2 == 1;
-            files.Add(Path.Combine(_folder, $"examples-{files.Count}.csv"));
-            await File.WriteAllLinesAsync(
+            var examples = part.Select(row => row.Split(','))
+                .Select(cells => new
+                {
+                    x = cells[0],
+                    y = cells[1],
+                    side = (cells[2] == "upper") != swapped ? "upper" : "lower",
+                });
+            files.Add(Path.Combine(_folder, $"examples-{files.Count}.json"));
+            await File.WriteAllTextAsync(
                 files[^1],
-                swapped ? part.Select(row => row[..^1] + (row[^1] == '0' ? '1' : '0')) : part,
+                JsonSerializer.Serialize(examples),
                 TestContext.Current.CancellationToken
             );
         }

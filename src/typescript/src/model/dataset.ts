@@ -1,0 +1,90 @@
+import type { Checkpoint } from "../common/async.js";
+import type { FileInfo } from "../protocol/messages.js";
+import { countExamples, type Examples } from "./examples.js";
+import type { Model } from "./model.js";
+import { RowCache } from "./row-cache.js";
+import { type Batch, stack, type Tensors } from "./tensors.js";
+
+/** The batch size where the plan prescribes none. */
+export const DEFAULT_BATCH = 16;
+
+/** The examples of one round or prediction call. */
+export class Dataset {
+    readonly length: number;
+    private readonly examples: Examples;
+    private readonly rows = new RowCache<number>();
+
+    constructor(
+        readonly model: Model,
+        examples: Examples,
+        private readonly withTargets: boolean,
+        private readonly checkpoint: Checkpoint,
+    ) {
+        this.length = countExamples(examples);
+        // The app may change its array during the round.
+        this.examples = Array.isArray(examples) ? examples.slice() : examples;
+    }
+
+    /** Checks the examples that are new. Loading a lazy collection may be slow, so only its first example is checked. */
+    async validate(): Promise<void> {
+        const { examples, model } = this;
+        for (const [index, example] of (Array.isArray(examples) ? examples : [await examples.at(0)]).entries()) {
+            if (model.validated.has(example)) continue;
+            if (index % DEFAULT_BATCH === 0) await this.checkpoint();
+            model.read(example, index, this.withTargets);
+            model.validated.add(example);
+        }
+    }
+
+    indices(): number[] {
+        return Array.from({ length: this.length }, (_, index) => index);
+    }
+
+    /** Runs a graph on some examples, `size` at a time. `consume` gets the outputs and their positions in `indices`. */
+    async run(
+        graph: FileInfo,
+        weights: Tensors,
+        indices: number[],
+        size: number,
+        consume: (outputs: Batch) => void,
+    ): Promise<void> {
+        for (let start = 0; start < indices.length; start += size) {
+            for (const { positions, tensors } of stack(await this.load(indices.slice(start, start + size)))) {
+                await this.checkpoint();
+                const outputs = await this.model.sessions.run(graph, new Map([...weights, ...tensors]));
+                consume({ positions: positions.map((position) => start + position), tensors: outputs });
+            }
+        }
+    }
+
+    private async load(indices: number[]): Promise<Tensors[]> {
+        const rows: Tensors[] = [];
+        const added = new Map<number, Tensors>();
+        for (const index of indices) {
+            const cached = this.rows.get(index);
+            const row = cached ?? this.model.read(await this.examples.at(index), index, this.withTargets);
+            if (!cached) added.set(index, row);
+            rows.push(row);
+        }
+        if (added.size === 0) return rows;
+
+        await this.model.addFeatures([...added.values()]);
+        await this.dropEncodedInputs([...added.values()]);
+        for (const [index, row] of added) this.rows.add(index, row);
+        return rows;
+    }
+
+    /** Pixels that only the frozen encoder reads would fill the cache. */
+    private async dropEncodedInputs(rows: Tensors[]): Promise<void> {
+        const { manifest, sessions } = this.model;
+        if (!manifest.features) return;
+
+        const needed = new Set<string>();
+        for (const graph of this.withTargets ? [manifest.training, manifest.evaluation] : [manifest.inference]) {
+            for (const name of await sessions.inputsOf(graph)) needed.add(name);
+        }
+        for (const row of rows) {
+            for (const name of row.keys()) if (!needed.has(name)) row.delete(name);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+import { DeclinedError } from "../common/errors.js";
+import type { GraphInfo, Manifest, PlanModel } from "../protocol/messages.js";
+import { type OnnxRuntime, supportsStrings } from "./runtime.js";
+import { DATATYPES } from "./tensors.js";
+
+export function graphOf(model: PlanModel): GraphInfo {
+    if (!model.graph)
+        throw new DeclinedError(
+            "The job has no training graph, which this SDK needs. If an earlier release started the job, submit it again.",
+        );
+    return model.graph;
+}
+
+/** Returns why the device cannot train the model, if it cannot. */
+export function findShortfall(
+    model: PlanModel,
+    { memoryBytes, operators }: { memoryBytes?: number; operators?: readonly string[] },
+): string | undefined {
+    const graph = graphOf(model);
+    if (memoryBytes && graph.memoryBytes > memoryBytes) {
+        return `The job needs ${graph.memoryBytes} bytes of memory, but the device allows ${memoryBytes}.`;
+    }
+
+    const missing = operators ? graph.operators.filter((operator) => !operators.includes(operator)) : [];
+    return missing.length > 0 ? `The job needs operators that the device lacks: ${missing.join(", ")}.` : undefined;
+}
+
+export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
+    if (manifest.format !== 1)
+        throw new DeclinedError(`The job's model has format ${manifest.format}, expected 1. Update @orleansml/device.`);
+
+    for (const { name, type, datatype } of manifest.inputs) {
+        if (!["tensor", "text", "image"].includes(type) || !(datatype in DATATYPES)) {
+            throw new DeclinedError(
+                `The input '${name}' is a ${type} of ${datatype}, which @orleansml/device does not support.`,
+            );
+        }
+    }
+
+    for (const { name, datatype } of [...manifest.inputs, ...manifest.targets]) {
+        if (datatype === "BYTES" && !supportsStrings(runtime)) {
+            throw new DeclinedError(
+                `The column '${name}' is a string tensor, which onnxruntime-react-native does not support.`,
+            );
+        }
+    }
+}

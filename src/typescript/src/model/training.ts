@@ -1,0 +1,120 @@
+import { SplitMix64 } from "../common/random.js";
+import type { FileInfo, Work } from "../protocol/messages.js";
+import { type Dataset, DEFAULT_BATCH } from "./dataset.js";
+import type { ModelWeights } from "./model-weights.js";
+import { type Tensors, tensorOf } from "./tensors.js";
+
+// As in the .NET SDK, so that both visit the examples in the same order.
+const ORDER_PURPOSE = 2;
+
+export interface Scores {
+    cluster: number;
+    loss: number;
+    accuracy?: number;
+}
+
+/** Evaluates each cluster's model, and returns the scores of the one with the lowest loss. */
+export async function chooseCluster(
+    data: Dataset,
+    weights: ModelWeights,
+    clusters: number,
+    batch?: number,
+): Promise<Scores> {
+    const scores: Scores[] = [];
+    for (let cluster = 0; cluster < clusters; cluster++) {
+        const means = await meanOutputs(
+            data,
+            data.model.manifest.evaluation,
+            weights.read(cluster),
+            data.indices(),
+            batch || DEFAULT_BATCH,
+        );
+        const accuracy = means.get("accuracy")?.data[0];
+        // Rounding errors can add up to slightly more than 1.
+        scores.push({ cluster, loss: tensorOf(means, "loss").data[0], accuracy: accuracy && Math.min(1, accuracy) });
+    }
+    return scores.reduce((best, next) => (next.loss < best.loss || Number.isNaN(best.loss) ? next : best));
+}
+
+/** Trains the weights in place by SGD, with FedProx's proximal term and SCAFFOLD's correction. Returns the number of steps. */
+export async function train(
+    data: Dataset,
+    weights: Tensors<Float32Array>,
+    work: Work,
+    correction?: Map<string, Float32Array>,
+): Promise<number> {
+    const { training, parameters, statistics } = data.model.manifest;
+    const anchors = new Map(
+        work.proximal > 0 ? parameters.map((name) => [name, tensorOf(weights, name).data.slice()]) : [],
+    );
+    let steps = 0;
+
+    for (const batch of batches(data.indices(), work)) {
+        const outputs = await meanOutputs(data, training, weights, batch, batch.length);
+        for (const name of parameters) {
+            descend(
+                tensorOf(weights, name).data,
+                tensorOf(outputs, `gradient/${name}`).data,
+                work,
+                anchors.get(name),
+                correction?.get(name),
+            );
+        }
+        for (const name of statistics) tensorOf(weights, name).data.set(tensorOf(outputs, `statistic/${name}`).data);
+
+        if (++steps === work.steps) break;
+    }
+    return steps;
+}
+
+function* batches(order: number[], work: Work): Generator<number[]> {
+    const size = work.batch || order.length;
+    for (let epoch = 0; epoch < (work.epochs ?? work.steps ?? 1); epoch++) {
+        const random = SplitMix64.derive(work.seed, ORDER_PURPOSE, epoch);
+        for (let i = order.length - 1; i > 0; i--) {
+            const other = random.below(i + 1);
+            [order[i], order[other]] = [order[other], order[i]];
+        }
+        for (let start = 0; start < order.length; start += size) yield order.slice(start, start + size);
+    }
+}
+
+function descend(
+    values: Float32Array,
+    gradient: Float32Array,
+    { learningRate, proximal }: Work,
+    anchor?: Float32Array,
+    correction?: Float32Array,
+): void {
+    if (anchor) for (let i = 0; i < values.length; i++) values[i] -= learningRate * proximal * (values[i] - anchor[i]);
+    if (correction) addScaled(values, correction, -learningRate);
+    addScaled(values, gradient, -learningRate);
+}
+
+/** Averages a graph's outputs by row count, because examples of unequal shapes run separately. */
+async function meanOutputs(
+    data: Dataset,
+    graph: FileInfo,
+    weights: Tensors,
+    indices: number[],
+    size: number,
+): Promise<Tensors<Float32Array>> {
+    const means: Tensors<Float32Array> = new Map();
+    await data.run(graph, weights, indices, size, ({ positions, tensors }) => {
+        const fraction = positions.length / indices.length;
+        for (const [name, tensor] of tensors as Tensors<Float32Array>) {
+            const mean = means.get(name);
+            if (mean) addScaled(mean.data, tensor.data, fraction);
+            else
+                means.set(
+                    name,
+                    fraction === 1 ? tensor : { ...tensor, data: tensor.data.map((value) => value * fraction) },
+                );
+        }
+    });
+    return means;
+}
+
+function addScaled(values: Float32Array, addend: Float32Array, factor: number): void {
+    for (let i = 0; i < values.length; i++) values[i] += factor * addend[i];
+}

@@ -1,0 +1,155 @@
+// The JSON messages of docs/reference/device-protocol.md. An optional field may also be null.
+
+export interface FileInfo {
+    sha256: string;
+    bytes: number;
+}
+
+export interface TensorInfo {
+    name: string;
+    shape: number[];
+}
+
+export interface GraphInfo {
+    manifest: FileInfo;
+    memoryBytes: number;
+    operators: string[];
+}
+
+export interface PlanModel {
+    tensors: TensorInfo[];
+    graph?: GraphInfo;
+}
+
+export interface CurrentModel {
+    job: string;
+    round: number;
+    ended: boolean;
+    model: PlanModel;
+    clusters: number;
+    weights: FileInfo;
+}
+
+export interface Work {
+    epochs?: number;
+    steps?: number;
+    batch: number;
+    learningRate: number;
+    proximal: number;
+    maxExamples: number;
+    seed: number;
+}
+
+export interface Encoding {
+    encoding: "float32" | "int8" | "int4" | "topK" | "randomMask";
+    share: number;
+    seed: number;
+}
+
+export interface Privacy {
+    clip: number;
+    noise: number;
+}
+
+export interface SecureSettings {
+    mode: string;
+    ringBits: number;
+    levels: number;
+    valueRange: number;
+}
+
+export interface Plan {
+    model: PlanModel;
+    work?: Work;
+    strategy: string;
+    control: boolean;
+    update: Encoding;
+    privacy?: Privacy;
+    secure?: SecureSettings;
+    evaluate: boolean;
+    clusters: number;
+}
+
+export interface Task {
+    task: string;
+    round: number;
+    plan: Plan;
+    base: FileInfo;
+    remainingSeconds: number;
+    group?: string;
+}
+
+export interface NoTask {
+    task?: null;
+    reason?: string;
+    retryAfterSeconds?: number;
+}
+
+export interface TensorInput {
+    type: "tensor";
+    name: string;
+    datatype: string;
+    tensor: string;
+    shape: number[];
+    optional?: boolean;
+}
+
+export interface TextInput {
+    type: "text";
+    name: string;
+    datatype: string;
+    tokenizer: FileInfo;
+    maxTokens: number;
+    padId: number;
+    ids: string;
+    mask?: string;
+    typeIds?: string;
+    optional?: boolean;
+}
+
+export interface ImageInput {
+    type: "image";
+    name: string;
+    datatype: string;
+    tensor: string;
+    resize: ImageResize;
+}
+
+export interface ImageResize {
+    height: number;
+    width: number;
+    shortestEdge?: number;
+    resizeHeight?: number;
+    resizeWidth?: number;
+    channels: number;
+    filter: "bilinear" | "bicubic" | "lanczos";
+}
+
+export interface Target {
+    name: string;
+    tensor: string;
+    datatype?: string;
+    classes?: string[];
+}
+
+export interface Manifest {
+    format: number;
+    training: FileInfo;
+    evaluation: FileInfo;
+    inference: FileInfo;
+    features?: FileInfo;
+    frozen: FileInfo[];
+    parameters: string[];
+    statistics: string[];
+    inputs: (TensorInput | TextInput | ImageInput)[];
+    targets: Target[];
+}
+
+export function filesOf(manifest: Manifest): FileInfo[] {
+    const tokenizers = manifest.inputs.flatMap((input) => (input.type === "text" ? [input.tokenizer] : []));
+    return [manifest.training, manifest.evaluation, manifest.inference].concat(
+        manifest.features ?? [],
+        tokenizers,
+        manifest.frozen,
+    );
+}
