@@ -175,6 +175,43 @@ public sealed class DeviceSelectorTests
         Assert.True(_selector.CheckIn(Ask(1, can: both)).IsAccepted);
     }
 
+    [Theory]
+    [InlineData(true, DeviceCapabilities.None, 100, "Conv", "capability graph")]
+    [InlineData(true, DeviceCapabilities.Graph, 99, "Conv", "memory")]
+    [InlineData(false, DeviceCapabilities.Graph, 100, "Mul", "operator Conv")]
+    [InlineData(true, DeviceCapabilities.Graph, 100, "Conv", null)]
+    [InlineData(false, DeviceCapabilities.None, 1, "Mul", null)]
+    public void A_device_is_declined_if_it_lacks_what_the_training_graph_needs(
+        bool isRequired,
+        DeviceCapabilities capabilities,
+        long memory,
+        string available,
+        string? lacking
+    )
+    {
+        var graph = new DeviceGraph
+        {
+            Manifest = new DeviceFile { Sha256 = ArtifactId.Of("{}"u8), Bytes = 2 },
+            DownloadBytes = 2,
+            MemoryBytes = 100,
+            Opset = 18,
+            Operators = ["Add", "Conv"],
+            Required = isRequired,
+        };
+        Open(Offer("graph", plan: plan => plan with { Model = plan.Model with { Graph = graph } }));
+
+        var result = _selector.CheckIn(
+            Ask(1, can: capabilities) with
+            {
+                MemoryBytes = memory,
+                Operators = new HashSet<string> { "Add", available },
+            }
+        );
+
+        Assert.Equal((lacking is null, lacking), (result.IsAccepted, result.Unmet?.Name));
+        Assert.Equal(result.Unmet?.Message ?? "", result.Reason);
+    }
+
     [Fact]
     public void A_drawn_device_always_has_its_place()
     {

@@ -59,6 +59,10 @@ internal sealed class RoundWorld : IDisposable
 
     public long Population { get; init; } = 100;
 
+    public BatchNormStatistics? Statistics { get; init; }
+
+    public bool IsNoisy { get; init; }
+
     /// <summary>Models in the layout.</summary>
     public int Clusters { get; init; } = 1;
 
@@ -155,6 +159,8 @@ internal sealed class RoundWorld : IDisposable
                                 ),
                         ],
                 Folder = folder.FullName,
+                Statistics = Statistics,
+                IsNoisy = IsNoisy,
             },
             _strategy,
             null,

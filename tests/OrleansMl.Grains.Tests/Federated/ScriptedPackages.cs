@@ -1,0 +1,31 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Packaging;
+
+namespace OrleansMl.Grains.Tests.Federated;
+
+/// <summary>Builds the device package that a test supplies, and fails while there is none.</summary>
+internal sealed class ScriptedPackages : IDevicePackages
+{
+    public DevicePackage? Package { get; set; }
+
+    public Task CheckAsync(
+        ModelVersionId start,
+        string? tuning,
+        CancellationToken cancellationToken
+    ) =>
+        Package is null
+            ? throw new InvalidInputException("No gradient for Hardmax.")
+            : Task.CompletedTask;
+
+    public Task<DevicePackage> BuildAsync(
+        string job,
+        ModelVersionId start,
+        string? tuning,
+        long seed,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(Package!);
+
+    public Task CancelAsync(string job, ModelVersionId start, string? tuning, long seed) =>
+        Task.CompletedTask;
+}

@@ -1,0 +1,91 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Federated;
+
+namespace OrleansMl.Silo.Tests.Federated;
+
+/// <summary>What devices can download without a task.</summary>
+[Collection(nameof(SharedFederatedSilo))]
+public sealed class JobModelTests(SharedFederatedSilo shared)
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_device_downloads_the_final_model_in_parts()
+    {
+        var final = await shared.Silo.RunAsync("finished", devices: 2);
+        using var device = await RegisterAsync();
+        var path = $"fl/v1/jobs/finished/files/{final}";
+
+        var model = await device.GetFromJsonAsync<CurrentModel>(
+            "fl/v1/jobs/finished/model",
+            ContractsJson.Options,
+            Token
+        );
+        device.DefaultRequestHeaders.Range = new RangeHeaderValue(0, 99);
+        var first = await device.GetByteArrayAsync(path, Token);
+        device.DefaultRequestHeaders.Range = new RangeHeaderValue(100, null);
+        var rest = await device.GetByteArrayAsync(path, Token);
+
+        Assert.Equal((1, true, final), (model!.Round, model.Ended, model.Weights.Sha256));
+        Assert.Equal(model.Weights.Bytes, 100 + rest.Length);
+        Assert.Equal(final, ArtifactId.Of([.. first, .. rest]));
+        var job = await shared.Silo.Client.Federated.GetAsync("finished", Token);
+        Assert.Contains("has no training graph", Assert.Single(job.Notes!));
+    }
+
+    [Fact]
+    public async Task Only_eligible_devices_get_a_job_s_files_and_no_other_artifacts()
+    {
+        var silo = shared.Silo;
+        var foreign = await silo.RunAsync("foreign", devices: 2);
+        await silo.Client.Federated.SubmitAsync(
+            $$"""{ name: labelled, model: { start: {{FederatedSilo.Model}} }, cohort: { labels: { region: [eu] } }, stop: { rounds: 1 } }""",
+            Token
+        );
+        var job = await silo.WaitAsync("labelled", now => now.Base is not null);
+        await silo.Client.Federated.CancelAsync("labelled", Token);
+        using var eligible = await RegisterAsync("eu");
+        using var other = await RegisterAsync("us");
+        using var anonymous = new HttpClient { BaseAddress = silo.Url };
+
+        Assert.Equal(HttpStatusCode.OK, await GetAsync(eligible, $"labelled/files/{job.Base}"));
+        Assert.Equal(
+            HttpStatusCode.NotFound,
+            await GetAsync(eligible, $"labelled/files/{foreign}")
+        );
+        Assert.Equal(HttpStatusCode.BadRequest, await GetAsync(eligible, "labelled/files/abc"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(eligible, "unknown/model"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(other, "labelled/model"));
+        Assert.Equal(HttpStatusCode.NotFound, await GetAsync(other, $"labelled/files/{job.Base}"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(anonymous, "labelled/model"));
+    }
+
+    private static async Task<HttpStatusCode> GetAsync(HttpClient device, string path)
+    {
+        using var response = await device.GetAsync($"fl/v1/jobs/{path}", Token);
+        return response.StatusCode;
+    }
+
+    private async Task<HttpClient> RegisterAsync(string region = "eu")
+    {
+        var http = new HttpClient { BaseAddress = shared.Silo.Url };
+        var registration = new DeviceRegistration
+        {
+            Secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32)),
+            Labels = new Dictionary<string, string> { ["region"] = region },
+        };
+        using var response = await http.PostAsJsonAsync("fl/v1/devices", registration, Token);
+        var registered = await response.Content.ReadFromJsonAsync<DeviceRegistered>(Token);
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
+            "Bearer",
+            registered!.Token
+        );
+        return http;
+    }
+}
