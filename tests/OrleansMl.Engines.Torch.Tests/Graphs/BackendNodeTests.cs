@@ -74,7 +74,7 @@ public sealed class BackendNodeTests
     }
 
     // Training widens 16-bit numbers before it compiles a graph.
-    private static bool IsSupported(OnnxModel model) =>
+    internal static bool IsSupported(OnnxModel model) =>
         model.Opset >= TrainableGraph.MinOpset
         && model.Graph.Node.All(node => GraphSupport.FindObstacle(node) is null)
         && model

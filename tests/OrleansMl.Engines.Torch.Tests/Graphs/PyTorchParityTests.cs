@@ -5,7 +5,8 @@ using static OrleansMl.Engines.Torch.Tests.Graphs.ExportedCase;
 namespace OrleansMl.Engines.Torch.Tests.Graphs;
 
 /// <summary>Compares the interpreter with PyTorch on real exports. <c>OML_TEST_FULL_SIZE=1</c> selects the published sizes.</summary>
-public sealed class PyTorchParityTests(ExportedCases cases) : IClassFixture<ExportedCases>
+[Collection<ExportedCasesUsers>]
+public sealed class PyTorchParityTests(ExportedCases cases)
 {
     private const double Tolerance = 1e-3;
 

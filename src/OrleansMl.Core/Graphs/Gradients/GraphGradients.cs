@@ -1,4 +1,5 @@
 using OrleansMl.Core.Graphs.Gradients.Rules;
+using OrleansMl.Core.Graphs.Ir;
 
 namespace OrleansMl.Core.Graphs.Gradients;
 
@@ -56,6 +57,7 @@ public static class GraphGradients
         var branches = new ShapeBranches(model, probe);
         branches.Inline(FindPath);
         TrainingMode.Reset(model.Graph);
+        PoolBeforeRelu(model.Graph, FindPath());
 
         var forward = new ForwardGraph(model, FindPath(), probe);
         var dropouts = forward.Path.AllNodes.Where(node => node.OpType == "Dropout").ToList();
@@ -89,6 +91,26 @@ public static class GraphGradients
             return GradientSupport.FindObstacle(path) is { } obstacle
                 ? throw new InvalidDataException($"{obstacle}.")
                 : path;
+        }
+    }
+
+    /// <summary>The two operators commute, and the ReLU and its gradient are cheaper on the pooled tensor.</summary>
+    private static void PoolBeforeRelu(GraphProto graph, GradientPath path)
+    {
+        var writer = new GraphWriter(graph);
+        foreach (
+            var node in path.Nodes.Where(node => node is { OpType: "MaxPool", Output.Count: 1 })
+        )
+        {
+            if (
+                path.Index.ProducerOf(node.Input[0]) is not { OpType: "Relu" } relu
+                || path.Index.UsesOf(node.Input[0]).Skip(1).Any()
+            )
+                continue;
+
+            node.Input[0] = writer.Node("MaxPool", relu.Input, node.Attribute);
+            node.OpType = "Relu";
+            node.Attribute.Clear();
         }
     }
 

@@ -9,7 +9,6 @@ namespace OrleansMl.Core.Graphs.Gradients.Rules;
 /// </summary>
 internal sealed class SlidingWindow
 {
-    private readonly long[] _kernel;
     private readonly long[] _strides;
     private readonly long[] _dilations;
     private readonly long[] _extents;
@@ -26,7 +25,7 @@ internal sealed class SlidingWindow
 
     public SlidingWindow(ForwardNode op, long[] kernel, Symbol image, Symbol map)
     {
-        (_kernel, _groups) = (kernel, op.Node.Integer("group", 1));
+        (Rank, _groups) = (kernel.Length, op.Node.Integer("group", 1));
         (_strides, _dilations) = (List("strides", Rank, 1), List("dilations", Rank, 1));
         _extents = [.. kernel.Zip(_dilations, (size, dilation) => ((size - 1) * dilation) + 1)];
         _mapSize = map.Shape().Slice(2);
@@ -53,7 +52,7 @@ internal sealed class SlidingWindow
             [.. op.Node.Find(name)?.Ints ?? Enumerable.Repeat(otherwise, length)];
     }
 
-    private int Rank => _kernel.Length;
+    private int Rank { get; }
 
     private AttributeProto[] Attributes =>
         [
@@ -67,27 +66,11 @@ internal sealed class SlidingWindow
         Pad(image, _before, _after).Apply("Conv", [weights, .. Attributes]);
 
     /// <summary>Computes an image from a map: the adjoint of <see cref="Convolve"/>.</summary>
-    public Symbol Spread(Symbol map, Symbol weights)
-    {
-        var rest = _pads?.Select((pad, i) => _extents[i % Rank] - 1 - pad).ToArray();
-        if (rest is null || rest.Min() < 0 || _strides.Max() > 1)
-            return Pad(map.Apply("ConvTranspose", [weights, .. Attributes]), -_before, -_after);
-
-        // Without strides, a convolution with the mirrored kernel is equivalent, and runtimes optimize it better.
-        var (shape, taps) = (weights.Shape(), _kernel.Aggregate((product, size) => product * size));
-        var mirrored = weights
-            .Reshape(shape.Vector(_groups, -1), shape.At(1), shape.Vector(taps))
-            .Transpose(0, 2, 1, 3)
-            .Apply(
-                "Slice",
-                shape.Vector(-1),
-                shape.Vector(-taps - 1),
-                shape.Vector(3),
-                shape.Vector(-1)
-            )
-            .Reshape(shape.At(1) * _groups, shape.Vector([-1, .. _kernel]));
-        return map.Apply("Conv", [mirrored, IntegerList("pads", rest), .. Attributes]);
-    }
+    /// <remarks>With strides, several image sizes yield the same map, so the result is cropped or extended at run time.</remarks>
+    public Symbol Spread(Symbol map, Symbol weights) =>
+        _pads is not null && _strides.Max() == 1
+            ? map.Apply("ConvTranspose", [weights, IntegerList("pads", _pads), .. Attributes])
+            : Pad(map.Apply("ConvTranspose", [weights, .. Attributes]), -_before, -_after);
 
     /// <summary>Returns the weights' gradient, given the image and the map of which one is a gradient.</summary>
     /// <remarks>With the batch as the last axis, the windows are gathered in contiguous runs, and each group needs one matrix product.</remarks>

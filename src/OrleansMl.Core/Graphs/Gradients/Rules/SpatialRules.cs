@@ -1,3 +1,4 @@
+using static OrleansMl.Core.Graphs.GraphWriter;
 using static OrleansMl.Core.Graphs.Ir.TensorProto.Types;
 
 namespace OrleansMl.Core.Graphs.Gradients.Rules;
@@ -5,13 +6,16 @@ namespace OrleansMl.Core.Graphs.Gradients.Rules;
 /// <summary>Gradients of convolutions, pooling and resizing.</summary>
 internal static class SpatialRules
 {
+    /// <summary>FP32 holds positions exactly up to 2^24, which leaves a wide margin for images that are larger than the sample.</summary>
+    private const long MaxPlaneSize = 1 << 20;
+
     public static Dictionary<string, Func<ForwardNode, Symbol?[]>> All =>
         new()
         {
             ["AveragePool"] = AveragePool,
             ["Conv"] = Conv,
             ["ConvTranspose"] = ConvTranspose,
-            ["MaxPool"] = op => [MovementRules.ScatterTo(op, op.RequireOutput(1, DataType.Int64))],
+            ["MaxPool"] = MaxPool,
             ["Resize"] = Resize,
         };
 
@@ -36,6 +40,54 @@ internal static class SpatialRules
             NormalizationRules.SumPerChannel(op.Gradient, op.Rank()),
         ];
     }
+
+    private static Symbol[] MaxPool(ForwardNode op)
+    {
+        if (!CanAvoidIndices(op))
+            return [MovementRules.ScatterTo(op, op.RequireOutput(1, DataType.Int64))];
+
+        // ONNX Runtime pools many times more slowly if it must return the indices. So each maximum is repeated over its window,
+        // and a second pooling finds the first element that equals it.
+        var (x, kernel) = (op[0], op.Node.Find("kernel_shape")!.Ints);
+        var scales = x.Vector([1, 1, .. kernel]).Cast(DataType.Float);
+        var maxima = op.Output.Apply(
+            "Resize",
+            null,
+            scales,
+            Text("coordinate_transformation_mode", "asymmetric"),
+            Text("nearest_mode", "floor")
+        );
+        var size = op.Shape().Slice(2);
+        var rest = Symbol.Concat(
+            0,
+            x.Vector(new long[op.Rank() + 2]),
+            size.Apply("Mod", kernel.ToArray())
+        );
+
+        var fromEnd = (size.Product() - size.Positions()).Cast(x.Type);
+        var first = op.ApplyTo(x.Mask("Equal", maxima.Apply("Pad", rest)) * fromEnd);
+        var shape = Symbol.Concat(
+            0,
+            op.Shape().Slice(0, 2).Product().Reshape(1),
+            size.Product().Reshape(1)
+        );
+        return
+        [
+            op
+                .Gradient.Flatten(2)
+                .ScatterAdd(shape, (-first).Flatten(2).Cast(DataType.Int32), axis: 1)
+                .Reshape(op.Shape()),
+        ];
+    }
+
+    private static bool CanAvoidIndices(ForwardNode op) =>
+        op[0].Type is DataType.Float
+        && op.SampleShape()[2..].Aggregate((product, size) => product * size) <= MaxPlaneSize
+        && op.Node.Find("kernel_shape")!.Ints.Equals(op.Node.Find("strides")?.Ints)
+        && op.Node.Find("pads")?.Ints.Max() is null or 0
+        && op.Node.Find("dilations")?.Ints.Max() is null or 1
+        && op.Text("auto_pad") is "" or "NOTSET" or "VALID"
+        && !op.Flag("ceil_mode");
 
     private static Symbol[] AveragePool(ForwardNode op)
     {
