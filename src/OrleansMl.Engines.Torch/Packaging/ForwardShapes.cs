@@ -21,6 +21,9 @@ internal sealed class ForwardShapes
     /// <summary>A recurrent layer's backward pass keeps its gates and their gradients, which are not among its outputs.</summary>
     private const int RecurrentFactor = 12;
 
+    /// <summary>The gradients of a convolution or a batch normalization need rearranged or centered copies of its input.</summary>
+    private const int TemporariesFactor = 2;
+
     /// <summary>The buffers that the operator with the largest result needs at once.</summary>
     private const int WorkingBuffers = 4;
 
@@ -61,7 +64,11 @@ internal sealed class ForwardShapes
             .Select(input => ServedTensors.InEncoder(input, Encoders.Output));
         var candidates = _index
             .NodesFor(_forward.Scores)
-            .Where(node => node.OpType is "Gemm" or "MatMul" && _trained.Contains(node.Input[1]))
+            .Where(node =>
+                node.OpType is "Gemm" or "MatMul"
+                && _trained.Contains(node.Input[1])
+                && !_shapes.ContainsKey(node.Input[1])
+            )
             .Select(node => node.Input[0])
             .Union(embeddings)
             .Where(IsFrozenFeature)
@@ -81,6 +88,7 @@ internal sealed class ForwardShapes
                 _index.ProducerOf(name)!.OpType switch
                 {
                     "Identity" or "Reshape" or "Flatten" or "Squeeze" or "Unsqueeze" => 0,
+                    "BatchNormalization" or "Conv" => TemporariesFactor * BytesOf(_shapes[name]),
                     "LSTM" or "GRU" or "RNN" => RecurrentFactor * BytesOf(_shapes[name]),
                     _ => BytesOf(_shapes[name]),
                 }

@@ -21,6 +21,10 @@ internal sealed class PackageBuilder
     private const int SampleRows = 5;
     private const int SampleTokens = 12;
 
+    /// <summary>Differentiation holds all activations at once, so a model that needs more than this per example is tested on fewer rows.</summary>
+    private const long LargeExampleBytes = 16 << 20;
+    private const int FewSampleRows = 3;
+
     /// <summary>The memory of ONNX Runtime itself and of its sessions' graphs.</summary>
     private const long RuntimeBytes = 48 << 20;
 
@@ -115,8 +119,10 @@ internal sealed class PackageBuilder
         var shapes = new ForwardShapes(_plan, _forward, _graphs, _weightInputs);
         var bytesPerExample = shapes.EstimateBytesPerExample();
 
+        var rows = bytesPerExample > LargeExampleBytes ? FewSampleRows : SampleRows;
+
         // A device's last batch may have a single example.
-        var batch = WithEmbeddings(SampleBatch.Of(_plan, _forward, SampleRows, SampleTokens));
+        var batch = WithEmbeddings(SampleBatch.Of(_plan, _forward, rows, SampleTokens));
         SampleBatch[] samples = [batch, batch.Last()];
         var features = shapes.FindFrozenFeatures() is [_, ..] tensors
             ? _forward.Detach(tensors)
@@ -131,7 +137,7 @@ internal sealed class PackageBuilder
             ];
 
         var (inference, evaluation) = (_forward.Inference(), _forward.Evaluation());
-        RequireIndependentRows(_graphs.RunEach(inference, samples.Select(InputsOf)));
+        RequireIndependentRows(_graphs.RunEach(inference, samples.Select(InputsOf)), rows);
         var training = Differentiate(samples[0]);
         RequireFinite(_graphs.RunEach(training, samples.Select(InputsOf)));
         RequireFinite(_graphs.RunEach(evaluation, samples.Select(InputsOf)));
@@ -260,7 +266,8 @@ internal sealed class PackageBuilder
     }
 
     private static void RequireIndependentRows(
-        IReadOnlyList<IReadOnlyList<InferenceTensor>> predictions
+        IReadOnlyList<IReadOnlyList<InferenceTensor>> predictions,
+        int rows
     )
     {
         foreach (
@@ -272,7 +279,7 @@ internal sealed class PackageBuilder
             var (all, one) = (PackageGraphs.FloatsOf(batch), PackageGraphs.FloatsOf(single));
             var allowed = 1e-3 * Math.Max(all.Max(Math.Abs), 1e-3);
             if (
-                all.Length != SampleRows * one.Length
+                all.Length != rows * one.Length
                 || all.TakeLast(one.Length)
                     .Zip(one)
                     .Any(pair => Math.Abs(pair.First - pair.Second) > allowed)

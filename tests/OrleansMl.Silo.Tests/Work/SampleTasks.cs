@@ -53,6 +53,18 @@ internal sealed class SampleTasks : IAsyncDisposable
             Open("evaluate", _ => "{ model: late@1 }"),
             Open("promote", n => $"{{ model: late@1, alias: a{n % 8}, if: any }}"),
             Open("quantize", _ => "{ model: shared@1 }"),
+            (
+                "device-package",
+                () =>
+                    SubmitAsync(
+                        new WorkSpec
+                        {
+                            Kind = "device-package",
+                            Document = """{ "start": "late@1" }""",
+                            Needs = new() { Accelerator = "cpu" },
+                        }
+                    )
+            ),
             Open("report", Report),
             ThroughParent("report-analysis", Open("report", Report).Submit),
             Open("screen", n => $"{{ dataset: parcels, target: late, min_score: 0.5{n} }}"),

@@ -27,8 +27,11 @@ public sealed record DeviceInput
     /// <summary>For tensors: one example's shape, where -1 is a variable length.</summary>
     public IReadOnlyList<long>? Shape { get; init; }
 
-    /// <summary>For tensors: whether the value may be missing. The graph then gets NaN or an empty string.</summary>
+    /// <summary>For tensors and text: whether the value may be missing. It then becomes NaN, <see cref="long.MinValue"/> or an empty string.</summary>
     public bool Optional { get; init; }
+
+    /// <summary>For tensors: whether the value is a date, which the graph takes as INT64 microseconds since 1970-01-01 UTC.</summary>
+    public bool Date { get; init; }
 
     /// <summary>For text: a Hugging Face <c>tokenizer.json</c>.</summary>
     public DeviceFile? Tokenizer { get; init; }

@@ -30,15 +30,22 @@ internal sealed class DeclaredColumns
     public DeclaredColumns(ModelStart start, ModelTuning tuning, PlanReading reading)
     {
         _reading = reading;
-        var signature = start.Graph!.Signature;
+        Signature = start.Graph!.Signature;
         if (start.Plan.Graph is null)
-            AddImportedInputs(signature, tuning.Inputs);
+            AddImportedInputs(tuning.Inputs);
         foreach (var input in start.Plan.Inputs)
             AddInput(input.Name, input.Source!);
 
         foreach (var (i, output) in tuning.Outputs.Index())
-            AddOutput(output, $"output_features[{i}]", signature);
+            AddOutput(output, $"output_features[{i}]");
+
+        // Scores without labels belong to the classes in the order in which the job lists them.
+        if (Signature.ClassLabels.Count == 0 && tuning.Outputs is [var only])
+            Signature = Signature with { ClassLabels = only.Classes };
     }
+
+    /// <summary>The version's signature, with the shapes and labels that the job adds.</summary>
+    public ModelSignature Signature { get; private set; }
 
     /// <summary>The input features.</summary>
     public List<InputFeatureConfig> Inputs { get; } = [];
@@ -77,12 +84,9 @@ internal sealed class DeclaredColumns
         };
     }
 
-    private void AddImportedInputs(
-        ModelSignature signature,
-        IReadOnlyList<DeclaredInput> declarations
-    )
+    private void AddImportedInputs(IReadOnlyList<DeclaredInput> declarations)
     {
-        var tensors = signature.Inputs.Where(input => !input.Optional).ToList();
+        var tensors = Signature.Inputs.Where(input => !input.Optional).ToList();
         var declared = declarations.ToLookup(input => input.Name);
         foreach (
             var unknown in declared.Where(same =>
@@ -143,9 +147,26 @@ internal sealed class DeclaredColumns
                 $"has the shape {GraphText.Shape(row)}; give its images' shape as [height, width, channels]."
             );
         if (!isImage && row.Count(side => side < 0) > 1)
-            return Reject(
-                $"has the shape {GraphText.Shape(row)}, but a vector may have only one variable dimension; export it with fixed sizes, or declare it with type: image and a shape."
-            );
+        {
+            if (
+                given?.Count != row.Count
+                || row.Zip(given).Any(side => side.First > 0 && side.First != side.Second)
+            )
+                return Reject(
+                    $"has the shape {GraphText.Shape(row)}, with several variable dimensions; list it with the 'shape' of one example."
+                );
+
+            var narrowed = tensor with { Shape = [-1, .. given] };
+            Signature = Signature with
+            {
+                Inputs =
+                [
+                    .. Signature.Inputs.Select(input =>
+                        input.Name == tensor.Name ? narrowed : input
+                    ),
+                ],
+            };
+        }
 
         var values = shape.Aggregate(1.0, (product, side) => product * side);
         if (values > MaxValues)
@@ -191,14 +212,14 @@ internal sealed class DeclaredColumns
         );
     }
 
-    private void AddOutput(DeclaredOutput output, string path, ModelSignature signature)
+    private void AddOutput(DeclaredOutput output, string path)
     {
         var (type, name) = (output.Type, output.Column ?? output.Name);
         IReadOnlyList<string> classes = type switch
         {
             FeatureType.Number => [],
             FeatureType.Binary => ["false", "true"],
-            _ => output.Classes.Count > 0 ? output.Classes : signature.ClassLabels,
+            _ => output.Classes.Count > 0 ? output.Classes : Signature.ClassLabels,
         };
         if (FindProblem(type, classes) is { } problem)
             _reading.ReportKey(path, "classes", problem);

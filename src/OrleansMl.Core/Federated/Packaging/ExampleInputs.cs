@@ -47,10 +47,10 @@ public sealed class ExampleInputs
 
     private ExampleColumn BindFeature(InputPlan feature)
     {
-        if (_preprocessing.TryGetValue(feature.Name, out var preprocessing))
-            return BindPreprocessed(feature, preprocessing);
-
         var served = PlanSignature.Input(feature);
+        if (_preprocessing.TryGetValue(feature.Name, out var preprocessing))
+            return BindPreprocessed(feature, preprocessing, served.AllowsMissing);
+
         var column = feature.Transform is ImageTransform image
             ? DeclarePixels(feature, image)
             : Declare(feature, served.Datatype, [.. served.Shape.Skip(1)], served.AllowsMissing);
@@ -62,7 +62,10 @@ public sealed class ExampleInputs
     {
         var served = input.Tensor;
         if (input.Preprocessing is not null)
-            return [BindPreprocessed(features[0], _preprocessing[served.Name])];
+            return
+            [
+                BindPreprocessed(features[0], _preprocessing[served.Name], served.AllowsMissing),
+            ];
 
         var columns = features
             .Select(
@@ -104,7 +107,11 @@ public sealed class ExampleInputs
         return columns;
     }
 
-    private ExampleColumn BindPreprocessed(InputPlan feature, InputPreprocessing preprocessing)
+    private ExampleColumn BindPreprocessed(
+        InputPlan feature,
+        InputPreprocessing preprocessing,
+        bool isOptional
+    )
     {
         if (preprocessing is ImageInput image)
         {
@@ -121,6 +128,7 @@ public sealed class ExampleInputs
             Name = feature.Column,
             Type = DeviceInput.TextType,
             Datatype = "INT64",
+            Optional = isOptional,
             MaxTokens = (int)Math.Min(text.MaxTokens, length ?? long.MaxValue),
             PadId = tokenizer.PadId,
             Ids = Tokens(text.Ids, "ids", tokenizer.PadId),
@@ -212,6 +220,7 @@ public sealed class ExampleInputs
                 Datatype = datatype,
                 Shape = shape,
                 Optional = isOptional,
+                Date = feature.Transform is DateTransform,
             }
         );
     }

@@ -47,20 +47,9 @@ internal static class GraphTuning
         PlanReading reading
     )
     {
-        var signature = start.Graph!.Signature;
         var declared = new DeclaredColumns(start, tuning, reading);
         if (reading.Failed)
             return null;
-
-        // Scores without labels belong to the classes in the order in which the job lists them.
-        if (signature.ClassLabels.Count == 0 && tuning.Outputs is [var only])
-            start = start with
-            {
-                Graph = start.Graph with
-                {
-                    Signature = signature with { ClassLabels = only.Classes },
-                },
-            };
 
         return GraphPlanner.Plan(
             config with
@@ -69,7 +58,10 @@ internal static class GraphTuning
                 Outputs = declared.Outputs,
             },
             new PlannedColumns(declared.ToDataset(), reading),
-            start
+            start with
+            {
+                Graph = start.Graph! with { Signature = declared.Signature },
+            }
         );
     }
 
