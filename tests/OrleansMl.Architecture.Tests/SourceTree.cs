@@ -20,8 +20,6 @@ internal static class SourceTree
             .Where(path =>
                 !path.Contains("/obj/", StringComparison.Ordinal)
                 && !path.Contains("/bin/", StringComparison.Ordinal)
-                && !path.Contains("/node_modules/", StringComparison.Ordinal)
-                && !path.StartsWith("src/typescript/dist/", StringComparison.Ordinal)
             );
 
     private static string FindRoot([CallerFilePath] string here = "") =>

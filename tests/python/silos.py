@@ -22,6 +22,7 @@ SETTINGS = {
     "OrleansMl:Federated:Devices:CheckInsPerSecond": "100",
     "OrleansMl:Federated:Devices:IdleSeconds": "1",
     "OrleansMl:Reports:Automatic": "false",
+    "OrleansMl:Federated:Devices:Origins:0": "*",
 }
 
 

@@ -36,7 +36,7 @@ try {
     await page.getByLabel("Job").fill(job);
     await page.getByLabel("Enrolment token").fill(process.env.OML_ENROLMENT_TOKEN ?? "");
     await page.getByLabel("Examples").setInputFiles(examples);
-    await page.getByRole("button").click();
+    await page.getByRole("button", { name: "Take part" }).click();
 
     const result = page.locator("#prediction:not(:empty), #error:not(:empty)");
     if ((await result.getAttribute("id")) === "error") throw new Error(await result.textContent());

@@ -14,6 +14,7 @@ internal static class UnrunBlocks
     [
         ("README.md", "scripts/quickstart", Scripts),
         ("docs/contributing/", "", Scripts),
+        ("docs/guides/federated/typescript-device.md", "", App),
         ("docs/operations/deploy.md", "docker ", Infrastructure),
         ("docs/operations/gpu.md", "", Infrastructure),
         ("docs/operations/kubernetes.md", "", Infrastructure),

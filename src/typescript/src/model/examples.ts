@@ -45,6 +45,8 @@ export function countExamples(examples: Examples): number {
 
 export function readTensor(input: TensorInput, value: Value, reject: Reject): Tensor {
     const { datatype, shape, optional } = input;
+    // An absent column is more likely a misspelling than a missing value.
+    if (value === undefined && optional) reject("a value, or null if it is missing", describe(value));
     if (isMissing(value) && optional && datatype in MISSING && !shape.includes(-1)) {
         return createTensor(datatype, shape, new Array(elementCount(shape)).fill(MISSING[datatype]));
     }
@@ -57,7 +59,7 @@ export function readTensor(input: TensorInput, value: Value, reject: Reject): Te
         reject(expected, isList(value) ? `shape [${received.join(", ")}]` : describe(value));
 
     const elements: Element[] = [];
-    const readElement = elementReader(datatype, reject);
+    const readElement = input.date ? dateReader(reject) : elementReader(datatype, reject);
     const visit = (part: Value, depth: number) => {
         if (depth === received.length) {
             elements.push(optional && isMissing(part) && datatype in MISSING ? MISSING[datatype] : readElement(part));
@@ -114,13 +116,18 @@ function elementReader(datatype: string, reject: Reject): (value: Value) => Elem
     const range = 2 ** Number(datatype.replace(/\D/g, ""));
     const lowest = datatype.startsWith("U") ? 0 : -range / 2;
     return (value) => {
-        const integer = toInteger(value) ?? (datatype === "INT64" ? toMicroseconds(value) : undefined);
+        const integer = toInteger(value);
         if (integer !== undefined && integer >= lowest && integer < lowest + range) return integer;
         return reject(
-            datatype === "INT64" ? "an integer or a date" : `an integer from ${lowest} to ${lowest + range - 1}`,
+            datatype === "INT64" ? "an integer" : `an integer from ${lowest} to ${lowest + range - 1}`,
             describe(value),
         );
     };
+}
+
+/** Numbers are rejected, because their unit is unknown. */
+function dateReader(reject: Reject): (value: Value) => Element {
+    return (value) => toMicroseconds(value) ?? reject("a Date or an ISO 8601 string", describe(value));
 }
 
 function toBoolean(value: Value): number | undefined {

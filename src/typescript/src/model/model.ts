@@ -86,7 +86,7 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
         createTensor(input.datatype, [values.length], values, input.mask ? padding : undefined);
 
     return (value, reject) => {
-        const text = input.optional ? (value ?? "") : value;
+        const text = input.optional && value === null ? "" : value;
         const ids =
             typeof text === "string" ? tokenizer.encode(text, input.maxTokens) : reject("a string", describe(value));
         const row = new Map([[input.ids, tensor(ids, input.padId)]]);

@@ -92,6 +92,8 @@ export interface TensorInput {
     tensor: string;
     shape: number[];
     optional?: boolean;
+    /** Whether the values are microseconds since 1970. */
+    date?: boolean;
 }
 
 export interface TextInput {

@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { int64Bytes } from "../dist/common/bytes.js";
+import { Safetensors } from "../dist/common/safetensors.js";
+import { readTensor } from "../dist/model/examples.js";
+import { createTensor, stack } from "../dist/model/tensors.js";
+import { FolderStore } from "../dist/node.js";
+import { writeRows } from "../dist/secure/packets.js";
+import { SecureClient } from "../dist/secure/secure-client.js";
+import { DiscreteGaussian } from "../dist/updates/privacy.js";
+
+function packet(lists) {
+    const file = new Safetensors();
+    for (const [name, numbers] of Object.entries(lists)) file.set(name, "I64", int64Bytes(numbers), [numbers.length]);
+    return file;
+}
+
+test("a device leaves secure aggregation when a response could reveal an update", () => {
+    const devices = [2, 3, 4];
+    const keys = devices.map(
+        (device) => new SecureClient("group", device, randomBytes(32)).keys().get("keys", "U8").bytes,
+    );
+    const shares = (devices) =>
+        writeRows(
+            packet({ devices }),
+            "shares",
+            92,
+            devices.map(() => randomBytes(92)),
+        );
+    const client = new SecureClient("group", 1, randomBytes(32));
+    client.shares(writeRows(packet({ devices, threshold: [2] }), "keys", 96, keys));
+
+    assert.throws(() => client.masks(shares([2])), /only 1 of its neighbours/);
+    assert.throws(() => client.masks(shares([2, 2])), /ascending/);
+    client.masks(shares(devices));
+    assert.throws(() => client.unmask(packet({ survivors: [2, 3], gone: [3] })), /both secrets/);
+    assert.throws(() => client.unmask(packet({ survivors: [2], gone: [3, 4] })), /only 1 of its neighbours/);
+    assert.throws(() => client.unmask(packet({ survivors: [2, 9], gone: [] })), /unknown device/);
+});
+
+test("noise follows the discrete Gaussian distribution", () => {
+    const noise = new DiscreteGaussian(1.5);
+    const samples = Array.from({ length: 100_000 }, () => noise.sample());
+    for (let value = -5; value <= 5; value++) {
+        const expected = (samples.length * Math.exp(-(value ** 2) / 4.5)) / Math.sqrt(4.5 * Math.PI);
+        assert.ok(Math.abs(samples.filter((sample) => sample === value).length - expected) < 7 * Math.sqrt(expected));
+    }
+});
+
+test("values that would be misread are rejected", () => {
+    const read = (input, value) =>
+        readTensor({ datatype: "FP32", shape: [1], ...input }, value, (expected) => assert.fail(expected));
+
+    assert.throws(() => read({}, ""), /finite number/);
+    assert.throws(() => read({ optional: true }, undefined), /null if it is missing/);
+    assert.throws(() => read({ datatype: "UINT8" }, 256), /0 to 255/);
+    assert.throws(() => read({ shape: [2, 3] }, Array(3).fill([1, 2])), /shape \[2, 3\]/);
+    for (const value of [1_700_000_000_000, "2025-02-30"])
+        assert.throws(() => read({ datatype: "INT64", date: true }, value), /ISO 8601/);
+    assert.deepEqual(read({ shape: [-1, 2] }, new Float32Array(6)).dims, [3, 2]);
+});
+
+test("rows of unequal lengths are padded if they have a mask, and batched separately otherwise", () => {
+    const rows = (padding) =>
+        [[5], [6, 7], [8]].map((ids) => new Map([["ids", createTensor("INT64", [ids.length], ids, padding)]]));
+
+    assert.equal(stack(rows(1))[0].tensors.get("ids").data.join(), "5,1,6,7,8,1");
+    assert.deepEqual(
+        stack(rows()).map((batch) => batch.positions),
+        [[0, 2], [1]],
+    );
+});
+
+test("a folder has one user at a time", async (context) => {
+    const folder = await mkdtemp(join(tmpdir(), "oml-device-"));
+    context.after(() => rm(folder, { recursive: true }));
+
+    const release = await new FolderStore(folder).tryLock();
+    assert.equal(await new FolderStore(folder).tryLock(), undefined);
+    await release();
+    assert.ok(await new FolderStore(folder).tryLock());
+});
