@@ -86,7 +86,7 @@ function assertMasked(actual, expected, tolerance) {
 
 suite("with a silo", { concurrency: true }, () => {
     test("FedProx equals the reference in every encoding, and survives kills", async (context) => {
-        const job = await Job.submit(context, 1, { work: { ...WORK, proximal: 0.4 } });
+        const job = await Job.submit(context, 1, { strategy: { type: "fedprox", mu: 0.4 } });
         const sparse = ["random_mask", "top_k", "top_k"].map((encoding) => ({ encoding, share: 0.25 }));
         const rounds = [{}, { encoding: "int8" }, { encoding: "int4" }, ...sparse].map((update) => ({ update }));
         const store = new MemoryStore();
@@ -143,7 +143,7 @@ suite("with a silo", { concurrency: true }, () => {
                     biases[k] = start.map((value, i) => value + delta[i]).slice(-3);
                     return shared(delta);
                 });
-                assertClose(actual, mean(deltas));
+                assertClose(actual, mean(deltas, [1, 1]));
                 // The cluster's control variate is the mean over all enrolled devices, whose number other tests change.
                 controls = controls.map((own, k) =>
                     own.map((value, i) => value - common[i] - deltas[k][i] / (WORK.steps * WORK.learning_rate)),
@@ -192,21 +192,21 @@ suite("with a silo", { concurrency: true }, () => {
         assert.deepEqual(withoutStrings, numbers);
     });
 
-    test("local privacy adds the planned noise, with and without masks", async (context) => {
-        const job = await Job.submit(context, 3, { privacy: { type: "local", epsilon: 100, noise: 2, clip: 0.0001 } });
-        const devices = EXAMPLES.map((examples) => job.device(examples));
-        const rounds = [{}, { secure: { enabled: true, levels: 1 << 24, value_range: 0.01 } }];
+    for (const secure of [undefined, { enabled: true, levels: 1 << 24, value_range: 0.01 }]) {
+        test(`local privacy adds the planned noise ${secure ? "with" : "without"} masks`, async (context) => {
+            const job = await Job.submit(context, 3, {
+                privacy: { type: "local", epsilon: 100, noise: 2, clip: 0.0001 },
+                secure,
+            });
+            const base = await job.weightsAfter(0);
 
-        // Without clipping, the update would be much longer than the noise.
-        await eachRound(
-            job,
-            rounds,
-            () => devices.map((device) => finishRound(device)),
-            (_, actual) => {
-                assertClose([norm(actual) / Math.sqrt(actual.length)], [0.0002 / Math.sqrt(3)], 0.02);
-            },
-        );
-    });
+            await Promise.all(EXAMPLES.map((examples) => finishRound(job.device(examples))));
+
+            // Without clipping, the update would be much longer than the noise.
+            const change = subtract(await job.weightsAfter(1), base);
+            assertClose([norm(change) / Math.sqrt(change.length)], [0.0002 / Math.sqrt(3)], 0.02);
+        });
+    }
 
     test("a device declines, pauses, is cancelled and fails over", async (context) => {
         const job = await Job.submit(context, 1, { stop: { rounds: 1 } });

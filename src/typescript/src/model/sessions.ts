@@ -93,6 +93,8 @@ export class Sessions {
         for (const file of frozen) externalData.push({ path: file.sha256, data: await this.files.read(file) });
         const options = {
             intraOpNumThreads: this.options.threads ?? 1,
+            // Memory patterns almost double the peak of a training step.
+            enableMemPattern: false,
             logSeverityLevel: LOG_ERRORS_ONLY,
             ...(frozen.length > 0 && { externalData }),
         };
