@@ -5,12 +5,17 @@ namespace OrleansMl.Cases.Tests.Preprocessed;
 /// <summary>Imports the color models and datasets for them.</summary>
 public abstract class ColorCases(CasesSilo silo) : FeatureCases(silo)
 {
-    protected async Task ImportModelAsync(string name, string input, bool isEncoder = false)
+    protected async Task ImportModelAsync(
+        string name,
+        string input,
+        bool isEncoder = false,
+        bool isTrainable = false
+    )
     {
         var path = Silo.Scratch($"{name}.onnx");
         await File.WriteAllBytesAsync(
             path,
-            ColorModels.Create(input, isEncoder ? "embedding" : "scores"),
+            ColorModels.Create(input, isEncoder ? "embedding" : "scores", isTrainable),
             Token
         );
         string[] labels = isEncoder

@@ -17,10 +17,11 @@ internal static class ColorModels
         """{"pre_tokenizer":{"type":"BertPreTokenizer"},"model":{"type":"WordPiece","unk_token":"[UNK]","vocab":{"[PAD]":0,"[UNK]":1,"red":2,"green":3,"blue":4}}}""";
 
     /// <summary>Returns an ONNX file. Its output is the mean color of a photo's central 20 × 20 pixels, or the color counts of a text's first 8 words.</summary>
-    public static byte[] Create(string input, string output)
+    public static byte[] Create(string input, string output, bool isTrainable = false)
     {
         var graph = new GraphProto { Name = "colors" };
         var writer = new GraphWriter(graph);
+        var colors = isTrainable ? "colors" : output;
         InputPreprocessing preprocessing;
         if (input == "image")
         {
@@ -30,7 +31,7 @@ internal static class ColorModels
                 ["pixels", writer.Integers(1, 2)],
                 [GraphWriter.Integer("keepdims", 0)]
             );
-            writer.Node("Div", [sum, writer.Floats([], 400)], output: output);
+            writer.Node("Div", [sum, writer.Floats([], 400)], output: colors);
             preprocessing = new ImageInput(
                 input,
                 "pixels",
@@ -51,10 +52,24 @@ internal static class ColorModels
                 "ReduceSum",
                 [words, writer.Integers(1)],
                 [GraphWriter.Integer("keepdims", 0)],
-                output: output
+                output: colors
             );
             preprocessing = new TextInput(input, Tokenizer, MaxTokens: 8, "ids");
         }
+        if (isTrainable)
+            writer.Node(
+                "MatMul",
+                [
+                    colors,
+                    writer.Weights(
+                        "mix.weight",
+                        [3, 3],
+                        [0.9f, -0.4f, -0.5f, -0.3f, 0.8f, -0.6f, -0.6f, -0.4f, 1.1f]
+                    ),
+                ],
+                output: output
+            );
+
         graph.Output.Add(Declare(output, TensorProto.Types.DataType.Float, -1, 3));
         return new ModelProto
         {

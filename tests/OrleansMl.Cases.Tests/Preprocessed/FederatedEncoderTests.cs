@@ -11,24 +11,26 @@ public sealed class FederatedEncoderTests(CasesSilo silo) : ColorCases(silo)
         "output_features: [{ name: label, type: category, classes: [red, green, blue] }]";
 
     [Theory]
-    [InlineData("text", "0.5", "secure: { enabled: true, ring_bits: 64 }")]
-    [InlineData("image", "0.0001", "strategy: { type: scaffold }")]
-    public async Task Devices_train_only_the_head_and_the_server_evaluates_and_registers_the_whole_model(
+    [InlineData("text", "lora: 1", 18, "0.05", "secure: { enabled: true, ring_bits: 64 }")]
+    [InlineData("image", "rates: { trunk: 0 }", 12, "0.001", "strategy: { type: scaffold }")]
+    public async Task Devices_train_a_part_and_the_server_evaluates_and_registers_the_whole_model(
         string input,
+        string trained,
+        int weights,
         string rate,
         string setting
     )
     {
         var name = $"federated-{input}";
-        await ImportModelAsync(name, input, isEncoder: true);
+        await ImportModelAsync(name, input, isEncoder: true, isTrainable: true);
         await ImportRowsAsync(name, input);
         await WriteAsync(
             $"{name}.yaml",
             $$"""
             name: {{name}}
-            model: { start: {{name}}, rates: { trunk: 0 }, {{Head}} }
+            model: { start: {{name}}, {{trained}}, {{Head}} }
             cohort: { size: 3, quorum: 3, overprovision: 1 }
-            work: { epochs: 20, batch: 4, learning_rate: {{rate}} }
+            work: { epochs: 5, batch: 4, learning_rate: {{rate}} }
             evaluation: { dataset: {{name}} }
             stop: { rounds: 2 }
             seed: 1
@@ -46,7 +48,7 @@ public sealed class FederatedEncoderTests(CasesSilo silo) : ColorCases(silo)
             .Done()
             .Json.Deserialize<FederatedJobSnapshot>(ContractsJson.Options)!;
         Assert.True(job.Graph!.Required);
-        Assert.Equal((3 * 3) + 3, job.SharedWeights);
+        Assert.Equal(weights, job.SharedWeights);
         Assert.Equal(1, job.LastRound!.Result!.Evaluations[0].Metrics["accuracy"]);
         Assert.Contains(
             "label_probabilities",
@@ -64,7 +66,7 @@ public sealed class FederatedEncoderTests(CasesSilo silo) : ColorCases(silo)
     )
     {
         var name = $"federated-{suffix}";
-        await ImportModelAsync(name, "text", isEncoder: true);
+        await ImportModelAsync(name, "text", isEncoder: true, isTrainable: true);
         var job = await WriteAsync(
             $"{name}.yaml",
             $"{{ name: {name}, model: {{ start: {name}, {keys} }}, stop: {{ rounds: 1 }} }}"
