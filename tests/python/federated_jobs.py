@@ -52,15 +52,15 @@ def enrolment_token(silo, project):
 
 def snapshot(silo, job):
     status, found = silo.http("GET", f"/api/v1/federated/jobs/{job}")
-    assert status == 200 and not found.get("error"), found
+    assert status == 200 and found["phase"] != "failed", found["error"]
     return found
 
 
 def submit(silo, key, job, devices, rounds, **sections):
-    """Starts a job whose every round needs all devices, and waits for its first round."""
+    """Starts a job whose every round needs all devices, and waits for its training graph."""
     cohort = {"size": devices, "quorum": devices, "overprovision": 1}
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
         json.dump({"name": job, "cohort": cohort, "stop": {"rounds": rounds}} | sections, file)
         file.flush()
         silo.oml("fl", "submit", file.name, key=key)
-    until(lambda: snapshot(silo, job).get("roundPhase"))
+    until(lambda: snapshot(silo, job).get("graph"), "the training graph")

@@ -28,12 +28,12 @@ def descend(module, data, extra_gradient=lambda name, parameter: 0):
     return len(data[1])
 
 
-def federated_average(start, rounds, proximal=0):
-    model = copy.deepcopy(start).train()
+def federated_average(start, rounds, proximal=0, updates_statistics=True, data=DATA):
+    model = copy.deepcopy(start).train(updates_statistics)
     base = model.state_dict()
     for _ in range(rounds):
-        sites = [copy.deepcopy(model) for _ in DATA]
-        counts = [descend(*each, lambda name, p: proximal * (p - base[name])) for each in zip(sites, DATA)]
+        sites = [copy.deepcopy(model) for _ in data]
+        counts = [descend(*each, lambda name, p: proximal * (p - base[name])) for each in zip(sites, data)]
         shares = [(site.state_dict(), count / sum(counts)) for site, count in zip(sites, counts)]
         model.load_state_dict({name: sum(state[name] * share for state, share in shares) for name in base})
     return model.eval()
@@ -63,11 +63,13 @@ def clinic(silo, tmp_path_factory):
 
     def job(name, rounds, model=None, **sections):
         model = {"start": "clinic.start", "register_as": name, "output_features": TARGET} | (model or {})
+        for index in range(len(DATA)):
+            device(name, index).enrol()
         submit(silo, key, name, len(DATA), rounds, model=model, work=WORK, **sections)
 
-    def device(name, index, url=silo.url, **options):
-        created = Device(url, name, folder / name / str(index), enrolment_token=token, threads=1, **options)
-        created.examples = as_examples(DATA[index])
+    def device(name, index, **options):
+        created = Device(silo.url, name, folder / str(index), enrolment_token=token, threads=1, **options)
+        created.examples = as_examples(DATA[index % len(DATA)])
         return created
 
     def result(name):
@@ -99,13 +101,13 @@ def weights(module):
 def test_a_graph_a_pytorch_loop_and_a_flower_client_compute_fedprox_under_secure_aggregation(clinic, monkeypatch):
     job = "clinic.secure"
     secure = {"enabled": True, "ring_bits": 64, "levels": 2**24}
-    clinic.job(job, 2, secure=secure, strategy={"type": "fedprox", "proximal": 0.5})
+    clinic.job(job, 2, {"freeze_statistics": False}, secure=secure, strategy={"type": "fedprox", "proximal": 0.5})
     loop = TorchTraining(Convolutional(), lambda module, _: descend(module, DATA[1]))
     restarts = []
 
     def restart_before_each_message(cancel):
         def messages():
-            return len(list((clinic.folder / job / "0").glob("jobs/*/round/*.message")))
+            return len(list((clinic.folder / "0").glob("jobs/*/round/*.message")))
 
         while True:
             restarts.append(messages())
@@ -139,14 +141,16 @@ def test_the_cluster_decodes_updates_that_arrive_in_parts(clinic, monkeypatch, e
     run_together(*(clinic.device(job, index).run for index in range(3)))
 
     change = weights(clinic.result(job)) - weights(clinic.start)
-    expected = weights(federated_average(clinic.start, 1)) - weights(clinic.start)
+    expected = weights(federated_average(clinic.start, 1, updates_statistics=encoding == "int4")) - weights(
+        clinic.start
+    )
     assert (change != 0).float().mean() > 0.35
     assert (change - expected)[change != 0].norm() < error * expected.norm()
 
 
 def test_scaffold_and_personal_weights_agree_between_the_graph_and_a_pytorch_loop(clinic):
     job = "clinic.scaffold"
-    clinic.job(job, 3, {"personal": ["head.*"]}, strategy={"type": "scaffold"})
+    clinic.job(job, 3, {"personal": ["head.*"], "freeze_statistics": True}, strategy={"type": "scaffold"})
     loop = TorchTraining(copy.deepcopy(clinic.start), lambda module, _: descend(module, DATA[0]))
     devices = [clinic.device(job, 0), clinic.device(job, 1, training=loop), clinic.device(job, 2)]
 
@@ -160,18 +164,18 @@ def test_scaffold_and_personal_weights_agree_between_the_graph_and_a_pytorch_loo
 def test_a_device_declines_resumes_a_download_and_names_a_bad_example(clinic, oml, monkeypatch):
     job = "clinic.guards"
     clinic.job(job, 1)
-    cache = clinic.folder / job / "0/files"
+    cache = clinic.folder / "3/files"
 
-    assert "Conv" in clinic.device(job, 0, operators=["Add"]).take_part().reason
-    assert "lacks the memory" in clinic.device(job, 0, memory_bytes=1000).take_part().reason
+    assert "Conv" in clinic.device(job, 3, operators=["Add"]).take_part().reason
+    assert "lacks the memory" in clinic.device(job, 3, memory_bytes=1000).take_part().reason
     assert not cache.exists()
 
     monkeypatch.setattr(_files, "PART_BYTES", 500)
-    paused = clinic.device(job, 0, may_train=lambda: all(file.stat().st_size < 2000 for file in cache.glob("*.part")))
+    paused = clinic.device(job, 3, may_train=lambda: all(file.stat().st_size < 2000 for file in cache.glob("*.part")))
     assert "may_train" in paused.take_part().reason
     [partial] = cache.glob("*.part")
     partial.write_bytes(bytes(2000))
-    device = clinic.device(job, 0)
+    device = clinic.device(job, 3)
     assert "damaged" in device.take_part().reason
 
     for change, message in [
