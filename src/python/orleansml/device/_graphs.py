@@ -39,6 +39,8 @@ class Graphs:
         options = onnxruntime.SessionOptions()
         options.intra_op_num_threads = self._threads or 0
         options.log_severity_level = _FATAL_ONLY
+        # Memory patterns nearly double the peak, which the job's estimate does not allow for.
+        options.enable_mem_pattern = False
         path = self._path_of(self.manifest[graph])
         try:
             self._sessions[graph] = onnxruntime.InferenceSession(path, options, ["CPUExecutionProvider"])
