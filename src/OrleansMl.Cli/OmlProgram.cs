@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using OrleansMl.Cli.Code;
 using OrleansMl.Cli.Datasets;
+using OrleansMl.Cli.Erasure;
 using OrleansMl.Cli.Events;
 using OrleansMl.Cli.Experiments;
 using OrleansMl.Cli.Features;
@@ -149,6 +150,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     new("key", KeyCommand.Build),
                     new("token", TokenCommand.Build),
                     new("audit", AuditCommand.Build),
+                    new("erasure", ErasureCommand.Build),
                 ]
             ),
             new("Shell", [new("completion", CompletionCommand.Build)]),

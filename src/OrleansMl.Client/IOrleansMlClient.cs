@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Erasure;
 using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
@@ -81,6 +82,10 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Work"/>
     IWorkClient Work { get; }
+
+    /// <summary>The client that erases the data of people.</summary>
+    IErasuresClient Erasures =>
+        throw new NotSupportedException($"{GetType().Name} does not support erasures.");
 
     /// <inheritdoc cref="OrleansMlClient.Code"/>
     ICodeClient Code { get; }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Erasure;
 using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
 using OrleansMl.Client.Federated;
@@ -75,6 +76,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Schedules = new SchedulesClient(_transport);
         Flows = new FlowsClient(_transport);
         Work = new WorkClient(_transport);
+        Erasures = new ErasuresClient(_transport);
         Code = new CodeClient(_transport);
         Topics = new TopicsClient(_transport);
         Federated = new FederatedClient(_transport);
@@ -136,6 +138,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>The client that manages background tasks, such as dataset imports and custom tasks registered on the silos.</summary>
     public WorkClient Work { get; }
+
+    /// <summary>The client that erases the data of people.</summary>
+    public ErasuresClient Erasures { get; }
 
     /// <summary>The client that runs your own scripts and notebooks on the cluster, as tasks.</summary>
     public CodeClient Code { get; }
@@ -289,6 +294,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IReportsClient IOrleansMlClient.Reports => Reports;
 
     IWorkClient IOrleansMlClient.Work => Work;
+
+    IErasuresClient IOrleansMlClient.Erasures => Erasures;
 
     ICodeClient IOrleansMlClient.Code => Code;
 

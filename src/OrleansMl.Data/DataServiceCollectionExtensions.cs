@@ -6,10 +6,12 @@ using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Datasets.Export;
 using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Features;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.DryRuns;
 using OrleansMl.Data.Datasets.Export;
+using OrleansMl.Data.Erasure;
 using OrleansMl.Data.Features;
 
 namespace OrleansMl.Data;
@@ -45,6 +47,7 @@ public static class DataServiceCollectionExtensions
         services.TryAddSingleton<IDatasetPreview, ShardPreview>();
         services.TryAddSingleton<IDatasetExporter, DatasetExporter>();
         services.TryAddSingleton<ITableReader, TableReader>();
+        services.TryAddSingleton<IParquetCells, ParquetCellSearch>();
         services.TryAddSingleton<IFeatureFiles, FeatureFiles>();
         return services;
     }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.Erasure;
 using OrleansMl.Gateway.Events;
 using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Features;
@@ -86,6 +87,7 @@ public static class GatewayEndpoints
         StorageEndpoints.Map(app);
         ClusterTokenEndpoints.Map(app);
         AuditEndpoints.Map(app);
+        ErasureEndpoints.Map(app);
 
         var deferred = app.Services.GetRequiredService<DeferredRoutes>();
         deferred.Add(IsGrpc, MapGrpc);

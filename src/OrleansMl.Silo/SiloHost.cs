@@ -18,6 +18,7 @@ using OrleansMl.Grains;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Comparing;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Labeling;
@@ -167,6 +168,7 @@ internal static class SiloHost
             configuration.Fill(GatewayOptions.Section, options);
         });
         services.AddWork<LineageWork>(LineageWork.Kind);
+        services.AddOrleansMlErasure();
         services.AddHostedService<OldVersions>();
         services.AddSingleton<RunCopier>().AddSingleton<RunMirror>();
         services.AddHostedService(provider => provider.GetRequiredService<RunMirror>());

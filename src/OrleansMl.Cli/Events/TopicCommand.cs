@@ -148,7 +148,12 @@ internal static class TopicCommand
                 );
             session.Result(
                 receipts,
-                $"{receipts.Count(r => !r.Duplicate)} published, {receipts.Count(r => r.Duplicate)} skipped as duplicates"
+                $"{receipts.Count(r => !r.Duplicate && !r.Suppressed)} published, {receipts.Count(r => r.Duplicate)} skipped as duplicates"
+                    + (
+                        receipts.Count(r => r.Suppressed) is > 0 and var erased
+                            ? $", {erased} skipped because of an erased value"
+                            : ""
+                    )
             );
         });
     }

@@ -104,4 +104,9 @@ public sealed record DatasetManifest
     [Id(70)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ImagePack>? ImagePacks { get; init; }
+
+    /// <summary>When an erasure last rewrote the version; null if none has. Erasure is the only operation that changes a version.</summary>
+    [Id(80)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ErasedAt { get; init; }
 }

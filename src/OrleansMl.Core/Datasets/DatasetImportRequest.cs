@@ -36,4 +36,7 @@ public sealed record DatasetImportRequest
 
     /// <summary>Whether unreadable or missing image files cause a warning instead of an error.</summary>
     public bool SkipBadImages { get; init; }
+
+    /// <summary>Creates the filter that keeps erased values out of rows with some columns; null if nothing was erased.</summary>
+    public Func<IReadOnlyList<DatasetColumn>, IRowFilter>? CreateFilter { get; init; }
 }

@@ -12,6 +12,7 @@ namespace OrleansMl.Data.Datasets;
 internal sealed class ProtectedSource : IRowSource
 {
     private readonly IRowSource _source;
+    private readonly SuppressedSource _rows;
     private readonly PersonalDataPlan _plan;
     private readonly int[] _kept;
     private readonly ColumnScreen?[] _screens;
@@ -22,6 +23,7 @@ internal sealed class ProtectedSource : IRowSource
     {
         PersonalDataChecks.Check(request, source.Schema);
         (_source, _plan) = (source, request.PersonalData);
+        _rows = new(source, request.CreateFilter?.Invoke(source.Schema));
 
         _kept =
         [
@@ -70,6 +72,7 @@ internal sealed class ProtectedSource : IRowSource
         [
             .. _plan.ProtectsAny ? _source.Reading.Select(PersonalText.Redact) : _source.Reading,
             .. PersonalDataNotes.Of(Columns, _redacted),
+            .. _rows.Notes(),
         ];
 
     /// <summary>Reads all rows of a source and returns the columns without an action that look like personal data.</summary>
@@ -94,7 +97,7 @@ internal sealed class ProtectedSource : IRowSource
 
     public IEnumerable<SourceBatch> ReadBatches(CancellationToken cancellationToken)
     {
-        foreach (var batch in _source.ReadBatches(cancellationToken))
+        foreach (var batch in _rows.ReadBatches(cancellationToken))
         {
             var columns = Array.ConvertAll(_kept, c => batch.Columns[c]);
             for (var c = 0; c < columns.Length; c++)

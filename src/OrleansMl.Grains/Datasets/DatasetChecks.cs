@@ -89,6 +89,15 @@ internal static class DatasetChecks
     /// <exception cref="InvalidInputException">The schemas differ.</exception>
     public static void CheckAppend(DatasetManifest parent, DatasetCommit commit)
     {
+        var rows = parent
+            .Shards.SkipLast(commit.Rewrites)
+            .Concat(commit.NewShards)
+            .Sum(shard => shard.Rows);
+        if (parent.ErasedAt is not null && commit.Statistics.Sum(split => split.Rows) != rows)
+            throw new ConflictException(
+                $"An erasure rewrote {parent.Id} while rows were being appended to it. Append them again."
+            );
+
         if (
             commit.ParentShards is { } replaced
             && !replaced.Select(s => s.Rows).SequenceEqual(parent.Shards.Select(s => s.Rows))

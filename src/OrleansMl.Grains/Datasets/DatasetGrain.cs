@@ -81,12 +81,7 @@ internal sealed partial class DatasetGrain(
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
-        var artifacts = manifest
-            .Shards.Select(shard => shard.Artifact)
-            .Union(
-                (manifest.ImagePacks ?? []).SelectMany(pack => new[] { pack.Content, pack.Index })
-            )
-            .ToList();
+        var artifacts = FilesOf(manifest);
         // Blocking and unblocking rows must work even if the quota is used up.
         await (
             commit.Revision is null

@@ -63,6 +63,9 @@ internal sealed class DatasetVersionGrain(
         return _complete;
     }
 
+    public Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken) =>
+        StoreAsync(manifest, cancellationToken);
+
     public async Task DeleteAsync(CancellationToken cancellationToken)
     {
         _complete = null;

@@ -20,4 +20,8 @@ internal interface IDatasetVersionGrain : IGrainWithStringKey
     /// <summary>Removes the manifest.</summary>
     [Alias("Delete")]
     Task DeleteAsync(CancellationToken cancellationToken);
+
+    /// <summary>Replaces the manifest with one that an erasure has rewritten.</summary>
+    [Alias("Replace")]
+    Task ReplaceAsync(DatasetManifest manifest, CancellationToken cancellationToken);
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Watching;
 using OrleansMl.Grains.Operations;
@@ -33,7 +34,8 @@ internal sealed partial class ModelWatchGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelWatchGrain> logger,
-    HistoryRecorder? history = null
+    HistoryRecorder? history = null,
+    Suppressions? suppressions = null
 ) : Grain, IModelWatchGrain
 {
     // Keeps the catalogue row small.
@@ -92,6 +94,9 @@ internal sealed partial class ModelWatchGrain(
                 $"Model '{Model}' is not monitored: its serving policy has no 'watch' section."
             );
 
+        var erased = suppressions is null
+            ? null
+            : await suppressions.FindCachedAsync(Model, cancellationToken);
         var versions = new List<WatchedVersion>();
         var numbers = _state.Current.Versions.Select(v => v.Version).Union(_open.Keys);
         foreach (var number in numbers.OrderDescending())
@@ -102,7 +107,7 @@ internal sealed partial class ModelWatchGrain(
                 cancellationToken
             );
             if (Describe(profile, watch, route.Model.Aliases) is { } version)
-                versions.Add(version);
+                versions.Add(erased is null ? version : JsonEraser.RedactRecord(erased, version));
         }
 
         var now = time.GetUtcNow();

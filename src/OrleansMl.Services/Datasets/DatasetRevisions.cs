@@ -44,7 +44,8 @@ public sealed class DatasetRevisions(
 
             var (shard, schema) = (parts[i].Shard, current!.Schema);
             List<DatasetBatch> kept = [];
-            await ReadAsync(
+            await shards.ReadAsync(
+                artifacts,
                 shard,
                 schema,
                 batch =>
@@ -240,32 +241,7 @@ public sealed class DatasetRevisions(
     {
         var statistics = new DatasetStatistics(schema, new StatisticsLimits());
         foreach (var shard in all)
-            await ReadAsync(shard, schema, statistics.Add, cancellationToken);
+            await shards.ReadAsync(artifacts, shard, schema, statistics.Add, cancellationToken);
         return statistics.ToStatistics();
-    }
-
-    private async Task ReadAsync(
-        DatasetShard shard,
-        IReadOnlyList<DatasetColumn> schema,
-        Action<DatasetBatch> use,
-        CancellationToken cancellationToken
-    )
-    {
-        using var lease = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
-        await Task.Factory.StartNew(
-            () =>
-            {
-                foreach (
-                    var batch in shards.ReadRows(lease.Path, schema, 0, shard.Rows, withLines: true)
-                )
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    use(batch);
-                }
-            },
-            cancellationToken,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
     }
 }

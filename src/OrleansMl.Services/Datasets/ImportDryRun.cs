@@ -16,7 +16,8 @@ public sealed class ImportDryRun(
     PrivateDatasets privateDatasets,
     IDatasetShards shards,
     IRowExpressions sql,
-    TimeProvider time
+    TimeProvider time,
+    ImportSuppression? suppression = null
 )
 {
     private const int ShownRows = 5;
@@ -42,7 +43,10 @@ public sealed class ImportDryRun(
             import,
             [.. import.Files.Select(file => new DatasetSourceFile(file.Name, file.Path!))],
             parent,
-            await protection.PlanAsync(import, parent, cancellationToken)
+            await protection.PlanAsync(import, parent, cancellationToken),
+            suppression is null
+                ? null
+                : await suppression.FindAsync(import.Dataset, cancellationToken)
         );
 
         using var scratch = importers.Create();

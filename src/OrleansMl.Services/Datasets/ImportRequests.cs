@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Datasets;
@@ -30,7 +31,8 @@ internal static class ImportRequests
         ImportSpec import,
         IReadOnlyList<DatasetSourceFile> files,
         DatasetManifest? parent,
-        PersonalDataPlan personalData
+        PersonalDataPlan personalData,
+        ErasedValues? erased
     ) =>
         new()
         {
@@ -44,5 +46,6 @@ internal static class ImportRequests
             SkipBadImages = import.Options.SkipBadImages,
             AppendTo = parent,
             PersonalData = personalData,
+            CreateFilter = erased is null ? null : schema => new RowEraser(erased, schema),
         };
 }

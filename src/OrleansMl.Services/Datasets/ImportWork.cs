@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
@@ -29,7 +30,8 @@ public sealed class ImportWork(
     ImportProtection protection,
     IProjects projects,
     PrivateDatasets privateDatasets,
-    TimeProvider time
+    TimeProvider time,
+    ImportSuppression? suppression = null
 ) : IWork<ImportSpec, ImportedDataset>
 {
     /// <summary>Its kind.</summary>
@@ -84,7 +86,7 @@ public sealed class ImportWork(
             {
                 // A concurrent append or unblock was committed first, so the rows are appended to its version.
                 var newest = await FindParentAsync();
-                if (newest.Id == parent.Id)
+                if ((newest.Id, newest.ErasedAt) == (parent.Id, parent.ErasedAt))
                     throw;
                 parent = newest;
             }
@@ -106,9 +108,11 @@ public sealed class ImportWork(
             await upgrade.RequireAsync(IClusterUpgrade.Since020, "Time and group columns", stop);
         var personalData = await protection.PlanAsync(import, parent, stop);
         var origin = OriginOf(import, personalData);
+        var erased = await FindErasedAsync(import, stop);
         if (
             origin is not null
             && options.Reuse
+            && erased is null
             && parent is null
             && await CommitFoundAsync(work, origin, stop) is { } found
         )
@@ -133,10 +137,16 @@ public sealed class ImportWork(
                 ? null
                 : origin with
                 {
-                    Sources = [.. files.Zip(origin.Files, Describe)],
+                    Sources =
+                    [
+                        .. files.Zip(
+                            origin.Files,
+                            (file, content) => Describe(file, content, erased)
+                        ),
+                    ],
                 };
             result = await ImportAsync(
-                ImportRequests.Create(import, files, parent, personalData),
+                ImportRequests.Create(import, files, parent, personalData, erased),
                 work,
                 stop
             );
@@ -153,13 +163,27 @@ public sealed class ImportWork(
             );
         if (result.ImagePacks is not null)
             await upgrade.RequireAsync(IClusterUpgrade.Since030, "Datasets of image files", stop);
+
+        // An erasure that was requested in the meantime cannot see these rows yet.
+        if (await FindErasedAsync(import, stop) != erased)
+            return await RunAsync(work, import, parent, stop);
+        if (erased is not null)
+            result = await suppression!.CleanAsync(result, parent, erased, stop);
+
         return await CommitAsync(work, parent, result, origin, stop);
     }
 
-    private static ImportedFile Describe(DatasetSourceFile file, ArtifactId content) =>
+    private async Task<ErasedValues?> FindErasedAsync(ImportSpec import, CancellationToken stop) =>
+        suppression is null ? null : await suppression.FindAsync(import.Dataset, stop);
+
+    private static ImportedFile Describe(
+        DatasetSourceFile file,
+        ArtifactId content,
+        ErasedValues? erased
+    ) =>
         new()
         {
-            Name = file.Name,
+            Name = erased?.Redact(file.Name) ?? file.Name,
             Content = content,
             Bytes = new FileInfo(file.Path).Length,
         };

@@ -195,6 +195,7 @@ public sealed partial class FeatureStore(
                 old.Published.Id == view.Id
                 && old.Published.File == view.File
                 && old.Published.Table == view.Table
+                && old.Published.ErasedAt == view.ErasedAt
                 && (old.Of is null || served.Contains(old.Of))
             );
             try

@@ -64,6 +64,10 @@ internal sealed record PublishedView
     [Id(12)]
     public int Format { get; init; }
 
+    /// <summary>When an erasure last had the view published. A change makes silos drop the events that they hold in memory.</summary>
+    [Id(13)]
+    public DateTimeOffset? ErasedAt { get; init; }
+
     /// <summary><c>name@version</c>.</summary>
     public string Id => $"{Name}@{Version}";
 

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Trust;
@@ -75,7 +76,31 @@ public sealed class WorkResultCache(
             await work.GetAsync(cancellationToken)
                 is { Phase: WorkPhase.Succeeded, Result: { } result } same
             && await kind.IsThereAsync(provider, result, cancellationToken)
+            && !await PrecedesErasureAsync(same, derivation, cancellationToken)
             ? same
             : null;
+    }
+
+    // An erasure changes a version's rows, but not its number.
+    private async Task<bool> PrecedesErasureAsync(
+        WorkSnapshot task,
+        Derivation derivation,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var input in derivation.Inputs)
+        {
+            if (
+                input.Split('/') is ["data", var name]
+                && DatasetVersionId.TryParse(name, null, out var id)
+                && (
+                    await grains
+                        .GetGrain<IDatasetGrain>(id.Name)
+                        .GetVersionAsync(id.Version, cancellationToken)
+                )?.ErasedAt > task.SubmittedAt
+            )
+                return true;
+        }
+        return false;
     }
 }

@@ -202,7 +202,12 @@ public sealed class RunSubmission(
         if (derivation is not { By: ['r', 'u', 'n', '/', .. var runId] })
             return null;
 
-        return await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
+        // An erasure changes a version's rows, but not its number.
+        var run = await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
+        var rows = await grains
+            .GetGrain<IDatasetGrain>(spec.Dataset.Name)
+            .DescribeVersionAsync(spec.Dataset.Version, cancellationToken);
+        return run?.SubmittedAt < rows?.ErasedAt ? null : run;
     }
 
     /// <summary>Lists the resources that a configuration uses. It is parsed when they are enumerated.</summary>

@@ -2,13 +2,18 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Services.Watching;
 
 /// <summary>Makes parts of copied calls versions of data sets: one shard a part, appended to the newest version where its columns are the same and it has room, else begun afresh.</summary>
-internal sealed class PayloadCommits(IGrainFactory grains, IDatasetShardWriter? writer = null)
+internal sealed class PayloadCommits(
+    IGrainFactory grains,
+    IDatasetShardWriter? writer = null,
+    Suppressions? suppressions = null
+)
 {
     // A manifest names every shard of its version, and rides in messages.
     private const int MaxShards = 1_000;
@@ -23,11 +28,17 @@ internal sealed class PayloadCommits(IGrainFactory grains, IDatasetShardWriter? 
                 "This process cannot write dataset files, because it has no dataset writer."
             );
         using var writes = new ArtifactWriteScope();
-        var written = await writer.WriteAsync(
-            part.Table.Schema,
-            part.Table.ToBatch(),
-            cancellationToken
-        );
+
+        var rows = part.Table.ToBatch();
+        if (
+            suppressions is not null
+            && await suppressions.FindAsync(part.Dataset, cancellationToken) is { } erased
+        )
+            rows = new RowEraser(erased, part.Table.Schema).Apply(rows);
+        if (rows.Rows == 0)
+            return;
+
+        var written = await writer.WriteAsync(part.Table.Schema, rows, cancellationToken);
         var dataset = grains.GetGrain<IDatasetGrain>(part.Dataset);
         for (var attempt = 1; ; attempt++)
         {

@@ -67,6 +67,9 @@ internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains, I
         return profile;
     }
 
+    /// <summary>Forgets the profiles, because an erasure may have changed their reference datasets.</summary>
+    public void Clear() => _profiles.Clear();
+
     private async Task<DatasetManifest?> FindAsync(
         DatasetVersionId? reference,
         CancellationToken cancellationToken

@@ -8,6 +8,7 @@ using OrleansMl.Core.Screening;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Erasure;
 using OrleansMl.Services.Federated.Packaging;
 using OrleansMl.Services.Screening;
 using OrleansMl.Services.Training.Sharing;
@@ -43,6 +44,9 @@ internal static class SupervisionServiceCollectionExtensions
         services.AddSingleton<ITrainingRuns, ClusterTrainingRuns>();
         services.AddSingleton<ITrainedModelCheck, GoldenModelCheck>();
         services.AddSingleton(_ => new WorkerDirectories(data.Path));
+        services.AddSingleton(provider => new EmbeddingFolder(
+            provider.GetRequiredService<WorkerDirectories>().Embeddings
+        ));
         services.AddSingleton(provider => new SiloDisks(
             PlacesOf(configuration, provider.GetRequiredService<WorkerDirectories>(), data),
             silo.MinFreeBytes,

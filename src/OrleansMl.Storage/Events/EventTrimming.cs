@@ -111,6 +111,10 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
             ("first", range.First),
             ("most", range.Most)
         );
+        // Erased events leave a gap, which can be longer than the range.
+        if (events.Count == 0)
+            return range.Most;
+
         foreach (var e in events)
         {
             if (e.Ticks >= before && excess <= 0)

@@ -112,7 +112,16 @@ internal sealed partial class SqlConsumerGroups
                     max,
                     token
                 );
-                return new PartitionBatch(cursor.Position, cursor.Tries, events, retried);
+
+                // Erased events leave gaps, but consumers expect consecutive positions.
+                if (events.Count == 0 || events[0].Position > cursor.Position)
+                    cursor = await SkipGapAsync(connection, lease, cursor, token);
+                return new PartitionBatch(
+                    cursor.Position,
+                    cursor.Tries,
+                    [.. events.TakeWhile((logged, i) => logged.Position == cursor.Position + i)],
+                    retried
+                );
             },
             cancellationToken
         );
@@ -186,5 +195,35 @@ internal sealed partial class SqlConsumerGroups
                 $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid. Either another consumer took over, or the group's read position was changed. The lease has fencing token {lease.Fence}, but the current token is {fence}. Fetch the events again to get a new lease."
             );
         return (position, tries);
+    }
+
+    /// <summary>Moves a cursor to the next stored event, or else to the end of its partition.</summary>
+    private async Task<(long Position, int Tries)> SkipGapAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        (long Position, int Tries) cursor,
+        CancellationToken token
+    )
+    {
+        (string, object?)[] where =
+        [
+            .. Key(lease.Group),
+            ("part", lease.Partition),
+            ("position", cursor.Position),
+        ];
+        var next = await connection.ScalarAsync(
+            "SELECT coalesce((SELECT min(position) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position), next_position) FROM oml_event_partition WHERE topic = @topic AND part = @part",
+            token,
+            where
+        );
+        if (next is not long position || position <= cursor.Position)
+            return cursor;
+
+        await connection.RunAsync(
+            "UPDATE oml_event_cursor SET position = @next, tries = 0, last_error = NULL WHERE topic = @topic AND grp = @grp AND part = @part AND position = @position AND fence = @fence",
+            token,
+            [.. where, ("next", position), ("fence", lease.Fence)]
+        );
+        return await CursorAsync(connection, lease, locked: false, token);
     }
 }

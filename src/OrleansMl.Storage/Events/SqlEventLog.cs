@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Events;
+using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Storage.Operations;
@@ -15,7 +16,8 @@ internal sealed class SqlEventLog(
     EventTransactions transactions,
     EventTrimming trimming,
     EventSignals signals,
-    TimeProvider time
+    TimeProvider time,
+    Suppressions? suppressions = null
 ) : IEventLog
 {
     private const int MaxTopics = 1_000;
@@ -131,6 +133,52 @@ internal sealed class SqlEventLog(
         CancellationToken cancellationToken
     )
     {
+        if (
+            suppressions is null
+            || events.Count is 0 or > EventChecks.MaxBatch
+            || await suppressions.FindCachedAsync(topic, cancellationToken) is not { } erased
+        )
+            return await AppendAsync(topic, events, cancellationToken);
+
+        var isSuppressed = events
+            .Select(message => message is not null && JsonEraser.Concerns(erased, message))
+            .ToList();
+        if (!isSuppressed.Contains(true))
+            return await AppendAsync(topic, events, cancellationToken);
+
+        // Errors must name an event's index in the caller's batch.
+        EventChecks.Events(
+            topic,
+            events,
+            (await GetTopicAsync(topic, cancellationToken)).Spec.MaxEventBytes
+        );
+        var allowed = events.Where((_, i) => !isSuppressed[i]).ToList();
+        Queue<EventReceipt> stored = new(
+            allowed.Count == 0 ? [] : await AppendAsync(topic, allowed, cancellationToken)
+        );
+        return
+        [
+            .. events.Select(
+                (message, i) =>
+                    isSuppressed[i]
+                        ? new EventReceipt
+                        {
+                            Id = message.Id,
+                            Partition = -1,
+                            Position = -1,
+                            Suppressed = true,
+                        }
+                        : stored.Dequeue()
+            ),
+        ];
+    }
+
+    private async Task<IReadOnlyList<EventReceipt>> AppendAsync(
+        string topic,
+        IReadOnlyList<EventMessage> events,
+        CancellationToken cancellationToken
+    )
+    {
         var receipts = await transactions.RunAsync(
             "publish events",
             (connection, token) => rows.AppendAsync(connection, topic, events, token),
@@ -179,8 +227,8 @@ internal sealed class SqlEventLog(
                         share,
                         token
                     );
-                    if (page.Count > 0)
-                        next[i] = page[^1].Position + 1;
+                    // A page is empty if the last events were erased.
+                    next[i] = page.Count > 0 ? page[^1].Position + 1 : partitions[i].Next;
                     events.AddRange(page);
                 }
                 return (events, new TopicPosition(next));

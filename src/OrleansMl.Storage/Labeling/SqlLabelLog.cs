@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling.Manual;
+using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Storage.Operations;
 
@@ -81,6 +82,52 @@ internal sealed class SqlLabelLog(Database database, TimeProvider time) : ILabel
                 );
                 return await connection.RunAsync(
                     "DELETE FROM oml_label_log WHERE labeling = @labeling",
+                    token,
+                    ("labeling", labeling)
+                );
+            },
+            cancellationToken
+        );
+
+    public Task EraseAsync(
+        string labeling,
+        IReadOnlySet<RowId> rows,
+        CancellationToken cancellationToken
+    ) =>
+        database.TransactAsync(
+            "erase labels",
+            async (connection, token) =>
+            {
+                await LockHeadAsync(connection, labeling, token);
+                var entries = await connection.QueryAsync(
+                    "SELECT revision, edits FROM oml_label_log WHERE labeling = @labeling",
+                    row =>
+                        (
+                            Revision: row.GetInt64(0),
+                            Edits: LabelEdits.Decode(row.GetFieldValue<byte[]>(1))
+                        ),
+                    token,
+                    ("labeling", labeling)
+                );
+
+                foreach (
+                    var (revision, edits) in entries.Where(entry =>
+                        entry.Edits.Any(edit => rows.Contains(edit.Row))
+                    )
+                )
+                    await connection.RunAsync(
+                        "UPDATE oml_label_log SET edits = @edits WHERE labeling = @labeling AND revision = @revision",
+                        token,
+                        ("labeling", labeling),
+                        ("revision", revision),
+                        (
+                            "edits",
+                            LabelEdits.Encode([.. edits.Where(edit => !rows.Contains(edit.Row))])
+                        )
+                    );
+
+                return await connection.RunAsync(
+                    "UPDATE oml_label_heads SET revision = revision + 1, deleted_at = revision + 1 WHERE labeling = @labeling",
                     token,
                     ("labeling", labeling)
                 );

@@ -42,7 +42,7 @@ internal sealed class NumericGrainKeys(IGrainStorage provider, Database database
             : null;
 
     /// <summary>Returns the catalog kind of the resource that a state belongs to. All states of a resource have the same owners.</summary>
-    private static string KindOf(string stateName) =>
+    public static string KindOf(string stateName) =>
         stateName switch
         {
             "pseudonym-key" => CatalogKinds.Dataset,

@@ -7,6 +7,7 @@ from ._version import VERSION
 from .client import Client
 from .code_task import CodeTask
 from .dataset import Dataset
+from .erasure import ErasureReceipt
 from .errors import (
     AuthenticationError,
     ConflictError,
@@ -59,6 +60,11 @@ get_labeling = _default.get_labeling
 analyze_labeling = _default.analyze_labeling
 apply_labeling = _default.apply_labeling
 screen = _default.screen
+erase = _default.erase
+apply_erasure = _default.apply_erasure
+list_erasures = _default.list_erasures
+get_erasure = _default.get_erasure
+revoke_erasure = _default.revoke_erasure
 train = _default.train
 auto = _default.auto
 evaluate = _default.evaluate
@@ -93,6 +99,7 @@ __all__ = [
     "DataWarning",
     "Dataset",
     "DeploymentWarning",
+    "ErasureReceipt",
     "Evaluation",
     "FeatureView",
     "InvalidInputError",
@@ -121,16 +128,19 @@ __all__ = [
     "UnavailableError",
     "analyze_labeling",
     "append_dataset",
+    "apply_erasure",
     "apply_labeling",
     "auto",
     "compare_runs",
     "delete_alias",
     "deploy",
+    "erase",
     "evaluate",
     "export_dataset",
     "get_aliases",
     "get_dataset",
     "get_dataset_privacy",
+    "get_erasure",
     "get_feature_view",
     "get_labeling",
     "get_model",
@@ -140,6 +150,7 @@ __all__ = [
     "import_model",
     "lift_dataset_privacy",
     "list_datasets",
+    "list_erasures",
     "list_models",
     "list_versions",
     "load_weights",
@@ -149,6 +160,7 @@ __all__ = [
     "quantize",
     "read_features",
     "report_outcomes",
+    "revoke_erasure",
     "run_notebook",
     "run_script",
     "save_feature_view",

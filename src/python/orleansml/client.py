@@ -3,6 +3,7 @@
 from ._transport import Transport
 from .calls.code import CodeCalls
 from .calls.deployment import DeploymentCalls
+from .calls.erasures import ErasureCalls
 from .calls.experiments import ExperimentCalls
 from .calls.features import FeatureCalls
 from .calls.labelings import LabelingCalls
@@ -14,6 +15,7 @@ from .calls.training import TrainingCalls
 class Client(
     CodeCalls,
     DeploymentCalls,
+    ErasureCalls,
     ExperimentCalls,
     FeatureCalls,
     LabelingCalls,

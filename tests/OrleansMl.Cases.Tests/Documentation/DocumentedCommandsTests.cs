@@ -25,6 +25,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/data/private-datasets.md",
         "docs/guides/data/mislabeled-and-poisoned-rows.md",
         "docs/guides/data/personal-data.md",
+        "docs/operations/erasure.md",
         "docs/guides/data/splits.md",
         "docs/guides/data/validation.md",
         "docs/guides/deployment/import-onnx.md",

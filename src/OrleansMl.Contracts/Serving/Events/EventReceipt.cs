@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Contracts.Serving.Events;
 
 /// <summary>The receipt that a publisher gets once an event is stored durably.</summary>
@@ -23,4 +25,9 @@ public sealed record EventReceipt
     /// </summary>
     [Id(3)]
     public bool Duplicate { get; init; }
+
+    /// <summary>Whether the event was discarded because it contains an erased value. Its partition and position are then -1.</summary>
+    [Id(4)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Suppressed { get; init; }
 }

@@ -35,4 +35,7 @@ public interface ILabelLog
 
     /// <summary>Deletes the history. The revision keeps growing, so that caches notice.</summary>
     Task DeleteAsync(string labeling, CancellationToken cancellationToken);
+
+    /// <summary>Removes the edits of some rows from the history. Caches treat this as a deletion, and read the history again.</summary>
+    Task EraseAsync(string labeling, IReadOnlySet<RowId> rows, CancellationToken cancellationToken);
 }

@@ -40,7 +40,12 @@ internal sealed class LabelingWorkspaces(
 
         // Version numbers alone would confuse a deleted labeling or dataset with its successor of the same name.
         var identity = JsonSerializer.Serialize(
-            new object[] { resolved.Labeling, resolved.Dataset.CreatedAt, resolved.GetInputs() },
+            new object[]
+            {
+                resolved.Labeling,
+                resolved.Dataset.ErasedAt ?? resolved.Dataset.CreatedAt,
+                resolved.GetInputs(),
+            },
             ContractsJson.Options
         );
         var cached = _cached.Get(

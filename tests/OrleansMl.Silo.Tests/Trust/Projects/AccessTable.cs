@@ -396,6 +396,9 @@ internal static class AccessTable
 
         admin | own | all models
         POST /api/v1/keys <- {"name":"$","roles":[],"projectRoles":{"%":["reader"]}}
+        POST /api/v1/erasures <- {"project":"%"}
+        GET /api/v1/erasures/{id}
+        DELETE /api/v1/erasures/{id}
         PUT /api/v1/shares/{kind}/{name}/{project} => /api/v1/shares/model/$/default
         DELETE /api/v1/shares/{kind}/{name}/{project} => /api/v1/shares/model/$/default
 
@@ -444,6 +447,7 @@ internal static class AccessTable
 
         admin | any | all models
         GET /api/v1/audit
+        GET /api/v1/erasures
         GET /api/v1/keys
         GET /api/v1/keys/{id}/usage
         POST /api/v1/keys/{id}/rotate

@@ -1,0 +1,47 @@
+namespace OrleansMl.Contracts.Erasure;
+
+/// <summary>The outcome of an erasure. The lists are empty until its task has succeeded. A receipt contains no erased value.</summary>
+public sealed record ErasureReceipt
+{
+    /// <summary>The ID of the erasure and its task.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The ID of the <see cref="ErasureRecord"/> that was applied.</summary>
+    public required string RecordId { get; init; }
+
+    /// <summary>The project that was searched; null for all projects.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>The names of the identifier's columns.</summary>
+    public required IReadOnlyList<string> Columns { get; init; }
+
+    /// <summary>Whether the erasure only lists places, without changing them.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>The caller who requested the erasure.</summary>
+    public string RequestedBy { get; init; } = "";
+
+    /// <summary>When the erasure was requested.</summary>
+    public DateTimeOffset RequestedAt { get; init; }
+
+    /// <summary>When the task succeeded; null while it runs, or if it failed or was cancelled.</summary>
+    public DateTimeOffset? FinishedAt { get; init; }
+
+    /// <summary>
+    /// Whether a final search found nothing, and every affected model version is deleted. It does not cover <see cref="OutOfReach"/>.
+    /// Always false for a dry run.
+    /// </summary>
+    public bool IsComplete { get; init; }
+
+    /// <summary>The places that were rewritten or deleted. In a dry run, the places that would be.</summary>
+    public IReadOnlyList<ErasurePlace> Erased { get; init; } = [];
+
+    /// <summary>The places that still hold the values or could not be checked, apart from <see cref="Models"/>.</summary>
+    public IReadOnlyList<ErasurePlace> Remaining { get; init; } = [];
+
+    /// <summary>The affected model versions.</summary>
+    public IReadOnlyList<AffectedModel> Models { get; init; } = [];
+
+    /// <summary>The places that were not searched, one description each.</summary>
+    public IReadOnlyList<string> OutOfReach { get; init; } = [];
+}

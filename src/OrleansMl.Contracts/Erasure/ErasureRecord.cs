@@ -1,0 +1,23 @@
+namespace OrleansMl.Contracts.Erasure;
+
+/// <summary>
+/// Everything that is needed to recognize erased values again. It contains no value, but its holder can test a guess, so protect it
+/// like a backup.
+/// </summary>
+public sealed record ErasureRecord
+{
+    /// <summary>The ID of the erasure that created the record.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The project that the record applies to; null for all projects.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>The names of the identifier's columns.</summary>
+    public required IReadOnlyList<string> Columns { get; init; }
+
+    /// <summary>The key of the hashes, as 64 hexadecimal digits.</summary>
+    public required string Key { get; init; }
+
+    /// <summary>The hashes of the values and of their pseudonyms.</summary>
+    public required IReadOnlyList<ValueHash> Hashes { get; init; }
+}

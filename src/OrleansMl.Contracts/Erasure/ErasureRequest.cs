@@ -1,0 +1,35 @@
+namespace OrleansMl.Contracts.Erasure;
+
+/// <summary>A request to erase everything that is stored about some people or other entities.</summary>
+public sealed record ErasureRequest
+{
+    /// <summary>The maximum number of values in one request.</summary>
+    public const int MaxValues = 1_000;
+
+    /// <summary>The ID of the erasure and its task. Repeating a request with the same ID returns the same erasure.</summary>
+    public string? Id { get; init; }
+
+    /// <summary>The names under which tables and events store the identifier, such as <c>customer_id</c>. Letter case is ignored.</summary>
+    public IReadOnlyList<string> Columns { get; init; } = [];
+
+    /// <summary>The identifiers to erase. The cluster stores only their keyed hashes.</summary>
+    public IReadOnlyList<string> Values { get; init; } = [];
+
+    /// <summary>The project to search. Null searches all projects, which only a cluster administrator may do.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>Whether the values are also matched outside the named columns.</summary>
+    public ErasureMatch Match { get; init; }
+
+    /// <summary>An earlier erasure to apply again. It takes the place of the columns, the values and the project.</summary>
+    public ErasureRecord? Record { get; init; }
+
+    /// <summary>Whether to list what would be erased, without changing anything.</summary>
+    public bool DryRun { get; init; }
+
+    /// <summary>Whether to retrain the affected model versions that have an alias or serve by default, and to promote their replacements.</summary>
+    public bool Retrain { get; init; }
+
+    /// <summary>Whether to permanently delete the affected model versions that are not in use.</summary>
+    public bool DeleteModels { get; init; }
+}

@@ -1,0 +1,27 @@
+using OrleansMl.Contracts.Erasure;
+
+namespace OrleansMl.Core.Erasure;
+
+/// <summary>
+/// The durable state of an erasure task. It is not the task's checkpoint, because every reader of a project can see that, and because
+/// it outlives the task.
+/// </summary>
+/// <param name="Receipt">The receipt, which only describes the request until the task finishes.</param>
+/// <param name="Retrain">Whether affected models are retrained.</param>
+/// <param name="DeleteModels">Whether affected models are deleted.</param>
+public sealed record ErasureState(ErasureReceipt Receipt, bool Retrain, bool DeleteModels)
+{
+    /// <summary>The places whose erasure has begun.</summary>
+    public IReadOnlyList<ErasurePlace> Begun { get; init; } = [];
+
+    /// <summary>
+    /// The dataset versions and topics that held the values, and until when. A rewrite leaves no other evidence of what was derived from
+    /// the erased rows.
+    /// </summary>
+    public IDictionary<string, DateTimeOffset> Sources { get; init; } =
+        new Dictionary<string, DateTimeOffset>();
+
+    /// <summary>The affected model versions, by <c>name@version</c>.</summary>
+    public IDictionary<string, AffectedModel> Models { get; init; } =
+        new Dictionary<string, AffectedModel>();
+}

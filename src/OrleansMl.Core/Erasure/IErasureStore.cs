@@ -1,0 +1,30 @@
+using OrleansMl.Contracts.Erasure;
+
+namespace OrleansMl.Core.Erasure;
+
+/// <summary>Stores erasures. Implemented by OrleansMl.Storage.</summary>
+public interface IErasureStore
+{
+    /// <summary>Adds an erasure unless its ID exists, and removes dry runs that are over a week old.</summary>
+    Task AddAsync(ErasureRecord record, ErasureState state, CancellationToken cancellationToken);
+
+    /// <summary>Replaces an erasure's state.</summary>
+    Task SaveAsync(ErasureState state, CancellationToken cancellationToken);
+
+    /// <summary>Returns the erasure with an ID, or else the newest that applied the record with that ID, or else null.</summary>
+    Task<(ErasureRecord Record, ErasureState State)?> FindAsync(
+        string id,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Lists the IDs and records of all erasures except dry runs, oldest first.</summary>
+    Task<IReadOnlyList<(string Id, ErasureRecord Record)>> ListAsync(
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Returns a value that changes whenever the result of <see cref="ListAsync"/> does.</summary>
+    Task<(long Count, long Newest)> GetRevisionAsync(CancellationToken cancellationToken);
+
+    /// <summary>Removes all erasures that applied a record.</summary>
+    Task DeleteAsync(ErasureRecord record, CancellationToken cancellationToken);
+}

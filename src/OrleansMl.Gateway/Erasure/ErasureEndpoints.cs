@@ -1,0 +1,149 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Routing;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Erasure;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Erasure;
+
+namespace OrleansMl.Gateway.Erasure;
+
+/// <summary>The routes of erasures. Receipts reveal which data exists, so only administrators may read them.</summary>
+internal static class ErasureEndpoints
+{
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var erasures = routes
+            .MapGroup("/api/v1/erasures")
+            .InArea("Erasure")
+            .Needs(Permission.Administer, ModelScope.All)
+            .On(ResourceKind.Task, "id");
+
+        erasures
+            .MapPost("/", SubmitAsync)
+            .ChecksProject()
+            .Audited("erasure.submit", "erasure")
+            .WithSummary(
+                "Erase values, or apply an earlier erasure again, as a task with the erasure's ID"
+            )
+            .WithName("submitErasure")
+            .Accepts<ErasureRequest>("application/json")
+            .Produces<ErasureReceipt>(StatusCodes.Status202Accepted);
+        erasures
+            .MapGet("/", ListAsync)
+            .FiltersByProject()
+            .WithSummary("List the keyed hashes of all erasures, oldest first")
+            .WithName("listErasures");
+        erasures
+            .MapGet("/{id}", GetAsync)
+            .WithSummary("Show an erasure's receipt")
+            .WithName("getErasure");
+        erasures
+            .MapDelete("/{id}", RevokeAsync)
+            .Audited("erasure.revoke", "erasure", "id")
+            .WithSummary(
+                "Delete an erasure's hashes and receipts, so that its values can be stored again"
+            )
+            .WithName("revokeErasure")
+            .Produces(StatusCodes.Status204NoContent);
+    }
+
+    private static async Task<IResult> SubmitAsync(
+        [FromServices] Erasures erasures,
+        HttpContext context
+    )
+    {
+        var request = await RequestBodies.ReadJsonAsync<ErasureRequest>(context);
+        Require(context, request.Record is { } record ? record.Project : request.Project);
+
+        var receipt = await erasures.SubmitAsync(
+            request,
+            Caller.Name(context),
+            context.RequestAborted
+        );
+        var values = request.Record is null
+            ? Plurals.Count(request.Values.Count, "value")
+            : $"the values of {receipt.RecordId}";
+        AuditTrail.Note(
+            context,
+            $"{values}{(request.DryRun ? ", dry run" : "")}{(request.Retrain ? ", retrain" : "")}{(request.DeleteModels ? ", delete models" : "")}",
+            $"erasure/{receipt.Id}"
+        );
+        context.Response.Headers.Location = $"/api/v1/erasures/{receipt.Id}";
+        return JsonResults.Of(receipt, StatusCodes.Status202Accepted);
+    }
+
+    private static async Task<List<ErasureRecord>> ListAsync(
+        [FromServices] IErasureStore store,
+        HttpContext context
+    )
+    {
+        var erasures = await store.ListAsync(context.RequestAborted);
+        return
+        [
+            .. erasures
+                .Select(erasure => erasure.Record)
+                .Where(record => Administers(context, record.Project))
+                .DistinctBy(record => (record.Id, record.Project, record.Hashes[0])),
+        ];
+    }
+
+    private static async Task<ErasureReceipt> GetAsync(
+        string id,
+        [FromServices] IErasureStore store,
+        HttpContext context
+    ) => (await FindAsync(id, store, context)).State.Receipt;
+
+    private static async Task<IResult> RevokeAsync(
+        string id,
+        [FromServices] IErasureStore store,
+        HttpContext context
+    )
+    {
+        var (record, _) = await FindAsync(id, store, context);
+        if (
+            await context.Grain<IWorkGrain>(id).GetAsync(context.RequestAborted) is
+            { Phase: < WorkPhase.Succeeded }
+        )
+            throw new ConflictException(
+                $"Erasure '{id}' is still running. Cancel it first: oml work cancel {id}"
+            );
+
+        await store.DeleteAsync(record, context.RequestAborted);
+        return Results.NoContent();
+    }
+
+    private static async Task<(ErasureRecord Record, ErasureState State)> FindAsync(
+        string id,
+        IErasureStore store,
+        HttpContext context
+    )
+    {
+        var erasure =
+            await store.FindAsync(QueryReading.Name(id, "erasure"), context.RequestAborted)
+            ?? throw new NotFoundException($"Erasure '{id}' was not found.");
+        Require(context, erasure.Record.Project);
+        return erasure;
+    }
+
+    private static bool Administers(HttpContext context, string? project) =>
+        project is null
+            ? Caller.Of(context).Grant.HasEverywhere(Permission.Administer)
+            : Caller.Of(context).Grant.Has(Permission.Administer, project);
+
+    private static void Require(HttpContext context, string? project)
+    {
+        if (project is not null)
+            Caller.RequireProject(context, project);
+        else if (!Administers(context, project: null))
+            throw RequestException.InsufficientScope(
+                $"'{Caller.Name(context)}' is not a cluster administrator, and cannot use erasures that cover all projects. Name a project."
+            );
+    }
+}

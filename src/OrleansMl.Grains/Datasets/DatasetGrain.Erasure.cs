@@ -1,0 +1,78 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Services.Erasure.Datasets;
+
+namespace OrleansMl.Grains.Datasets;
+
+internal sealed partial class DatasetGrain : IDatasetErasureGrain
+{
+    public async Task<DatasetManifest?> GetStoredVersionAsync(
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        await CompletePendingAsync(cancellationToken);
+        return await VersionGrain(version).GetAsync(cancellationToken);
+    }
+
+    public async Task ReplaceVersionAsync(
+        DatasetManifest manifest,
+        DateTimeOffset? expected,
+        CancellationToken cancellationToken
+    )
+    {
+        var number = manifest.Id.Version;
+        if (await GetStoredVersionAsync(number, cancellationToken) is not { } stored)
+            return;
+        if (stored.ErasedAt != expected || stored.CreatedAt != manifest.CreatedAt)
+            throw new ConflictException($"Dataset {manifest.Id} was rewritten by another erasure.");
+
+        var owner = $"dataset/{manifest.Id}";
+        var files = FilesOf(manifest);
+        await references.AddAsync(owner, files, cancellationToken);
+        if (manifest.ErasedAt != expected)
+            await VersionGrain(number).ReplaceAsync(manifest, cancellationToken);
+
+        var state = _state.Current;
+        if (state.Versions.Any(IsOutdated))
+        {
+            await _state.CommitAsync(state with { Versions = [.. state.Versions.Select(Update)] });
+            await _catalog.PublishAsync(BuildCatalogChange);
+        }
+
+        var referenced = await references.ListAsync($"dataset/{Name}@", cancellationToken);
+        await references.RemoveAsync(
+            owner,
+            [.. referenced.Select(reference => reference.Artifact).Except(files)],
+            cancellationToken
+        );
+
+        bool IsOutdated(DatasetVersionEntry entry) =>
+            entry.Version == number && (entry.Rows, entry.Bytes) != (manifest.Rows, manifest.Bytes);
+
+        DatasetVersionEntry Update(DatasetVersionEntry entry) =>
+            IsOutdated(entry)
+                ? entry with
+                {
+                    Rows = manifest.Rows,
+                    Bytes = manifest.Bytes,
+                    Splits = manifest.Statistics.ToDictionary(
+                        split => split.Split,
+                        split => split.Rows
+                    ),
+                }
+                : entry;
+    }
+
+    private static List<ArtifactId> FilesOf(DatasetManifest manifest) =>
+        [
+            .. manifest
+                .Shards.Select(shard => shard.Artifact)
+                .Union(
+                    (manifest.ImagePacks ?? []).SelectMany(pack =>
+                        new[] { pack.Content, pack.Index }
+                    )
+                ),
+        ];
+}

@@ -1,0 +1,198 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Reports.Robustness;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Erasure.Datasets;
+
+/// <summary>
+/// Searches and rewrites shards for one erasure, a batch at a time. A shard that versions share is processed once, and stays shared.
+/// </summary>
+internal sealed class ShardErasure(ILocalArtifacts artifacts, IDatasetShards shards)
+{
+    private readonly Dictionary<string, RowEraser> _searched = [];
+    private readonly Dictionary<string, DatasetShard> _rewritten = [];
+    private readonly List<string> _summarized = [];
+    private DatasetStatistics? _statistics;
+
+    /// <summary>Counts the rows to remove, including those at some positions, and the cells to redact.</summary>
+    public async Task<(long Rows, long Cells, List<string> Columns)> CountAsync(
+        DatasetManifest version,
+        ErasedValues values,
+        HashSet<long> positions,
+        CancellationToken cancellationToken
+    )
+    {
+        DatasetColumn[] columns = [.. version.Schema.Where(RowEraser.IsSearchable)];
+        List<RowEraser> found = [];
+        foreach (var (shard, key, first) in Enumerate(version, positions))
+        {
+            if (!_searched.TryGetValue(key, out var eraser))
+            {
+                eraser = new(values, columns);
+                var filter = CreateFilter(eraser, positions, first, cancellationToken);
+                await ReadAsync(shard, columns, batch => filter(batch), cancellationToken);
+            }
+            found.Add(_searched[key] = eraser);
+        }
+
+        return (
+            found.Sum(shard => shard.RemovedRows),
+            found.Sum(shard => shard.RedactedCells),
+            [.. found.SelectMany(shard => shard.Columns).Distinct()]
+        );
+    }
+
+    /// <summary>Returns a version's shards without what <see cref="CountAsync"/> has found.</summary>
+    public async Task<List<DatasetShard>> RewriteAsync(
+        DatasetManifest version,
+        ErasedValues values,
+        HashSet<long> positions,
+        CancellationToken cancellationToken
+    )
+    {
+        List<DatasetShard> kept = [];
+        foreach (var (shard, key, first) in Enumerate(version, positions))
+        {
+            var found = _searched[key];
+            if (found.RemovedRows == shard.Rows)
+                continue;
+
+            if (found.RemovedRows + found.RedactedCells > 0 && !_rewritten.ContainsKey(key))
+            {
+                using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+                var batches = shards
+                    .ReadRows(file.Path, version.Schema, 0, shard.Rows, withLines: true)
+                    .Select(
+                        CreateFilter(
+                            new(values, version.Schema),
+                            positions,
+                            first,
+                            cancellationToken
+                        )
+                    );
+                _rewritten[key] = await shards.StoreAsync(
+                    version.Schema,
+                    batches.Where(batch => batch.Rows > 0),
+                    cancellationToken
+                );
+            }
+
+            var stored = _rewritten.GetValueOrDefault(key, shard);
+            kept.Add(
+                shard with
+                {
+                    Artifact = stored.Artifact,
+                    Rows = stored.Rows,
+                    Bytes = stored.Bytes,
+                }
+            );
+        }
+        return kept;
+    }
+
+    /// <summary>Computes statistics. If the shards extend those of the previous call, as an append's do, only the new ones are read.</summary>
+    public async Task<IReadOnlyList<SplitStatistics>> SummarizeAsync(
+        IReadOnlyList<DatasetColumn> schema,
+        List<DatasetShard> all,
+        CancellationToken cancellationToken
+    )
+    {
+        var types = HashOf(schema);
+        var keys = all.ConvertAll(shard => $"{shard.Artifact} {types}");
+        var known = keys.Take(_summarized.Count).SequenceEqual(_summarized) ? _summarized.Count : 0;
+        var statistics = known > 0 ? _statistics! : new(schema, new StatisticsLimits());
+
+        _summarized.Clear();
+        foreach (var shard in all.Skip(known))
+            await ReadAsync(shard, schema, statistics.Add, cancellationToken);
+
+        _statistics = statistics;
+        _summarized.AddRange(keys);
+        return await DedicatedThread.RunAsync(statistics.ToStatistics, cancellationToken);
+    }
+
+    /// <summary>Returns the positions of the erased rows among those of a split, and the split's size.</summary>
+    public async Task<(HashSet<long> Positions, long Rows)> LocateAsync(
+        DatasetManifest version,
+        string? split,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    )
+    {
+        HashSet<long> positions = [];
+        if ((await CountAsync(version, values, [], cancellationToken)).Rows == 0)
+            return (
+                positions,
+                version
+                    .Statistics.Where(part => (split ?? part.Split) == part.Split)
+                    .Sum(part => part.Rows)
+            );
+
+        DatasetColumn[] columns = [.. version.Schema.Where(RowEraser.IsSearchable)];
+        var (eraser, rows) = (new RowEraser(values, columns), 0L);
+        foreach (var shard in version.Shards)
+            await ReadAsync(shard, columns, Locate, cancellationToken);
+        return (positions, rows);
+
+        void Locate(DatasetBatch batch)
+        {
+            var erased = eraser.FindRows(batch);
+            foreach (var row in batch.RowsOf(split))
+            {
+                if (erased[row])
+                    positions.Add(rows);
+                rows++;
+            }
+        }
+    }
+
+    private static Func<DatasetBatch, DatasetBatch> CreateFilter(
+        RowEraser eraser,
+        HashSet<long> positions,
+        long first,
+        CancellationToken cancellationToken
+    ) =>
+        batch =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var kept = eraser.Apply(
+                batch,
+                positions.Count == 0 ? null : row => positions.Contains(first + row)
+            );
+            first += batch.Rows;
+            return kept;
+        };
+
+    private static IEnumerable<(DatasetShard Shard, string Key, long First)> Enumerate(
+        DatasetManifest version,
+        HashSet<long> positions
+    )
+    {
+        var (types, first) = (HashOf(version.Schema), 0L);
+        foreach (var shard in version.Shards)
+        {
+            yield return (
+                shard,
+                $"{shard.Artifact} {(positions.Count == 0 ? types : $"{version.Id} {first}")}",
+                first
+            );
+            first += shard.Rows;
+        }
+    }
+
+    // A later version may read a shard's integers as floating-point numbers.
+    private static string HashOf(IReadOnlyList<DatasetColumn> schema) =>
+        Derivations.HashOf(schema.Select(column => $"{column.Kind} {column.Name}"));
+
+    private Task ReadAsync(
+        DatasetShard shard,
+        IReadOnlyList<DatasetColumn> columns,
+        Action<DatasetBatch> read,
+        CancellationToken cancellationToken
+    ) => shards.ReadAsync(artifacts, shard, columns, read, cancellationToken);
+}

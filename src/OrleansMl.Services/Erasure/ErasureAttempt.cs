@@ -1,0 +1,106 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Erasure;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>
+/// The context of one attempt of an erasure. The steps only describe what they find. This class decides whether to erase it, so the
+/// dry run, the erasure and the final check share one search.
+/// </summary>
+internal sealed class ErasureAttempt(
+    ErasureRecord record,
+    ErasureState state,
+    IProjects projects,
+    Func<ErasureState, Task> save
+)
+{
+    public ErasureRecord Record => record;
+
+    public ErasureState State { get; private set; } = state;
+
+    public ErasedValues Values { get; } = new([record]);
+
+    /// <summary>Whether the current pass only searches.</summary>
+    public bool IsReadOnly { get; private set; }
+
+    /// <summary>The erasable places that the current pass has found.</summary>
+    public List<ErasurePlace> Found { get; } = [];
+
+    /// <summary>The places that the current pass cannot erase.</summary>
+    public List<ErasurePlace> Unerasable { get; } = [];
+
+    /// <summary>Why erasing a place failed, by its kind and name.</summary>
+    public Dictionary<(string, string), string> Failures { get; } = [];
+
+    /// <summary>The limits of this particular search.</summary>
+    public SortedSet<string> OutOfReach { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The versions that earlier erasures of the same values found, including those that are deleted now.</summary>
+    public Dictionary<string, AffectedModel> EarlierModels { get; } = [];
+
+    public bool Affects(ModelVersionId? version) =>
+        State.Models.ContainsKey($"{version}") || EarlierModels.ContainsKey($"{version}");
+
+    public void BeginPass(bool isReadOnly)
+    {
+        IsReadOnly = isReadOnly;
+        Found.Clear();
+        Unerasable.Clear();
+    }
+
+    /// <summary>Returns whether a resource is in the erasure's project. Null stands for data that belongs to no project.</summary>
+    public bool Includes(string? name) =>
+        record.Project is null || (name is not null && projects.OwnerOf(name) == record.Project);
+
+    public Task SaveAsync() => save(State);
+
+    /// <summary>Records that a dataset version or topic holds the values until <see cref="CloseSourcesAsync"/> is called.</summary>
+    public void AddSource(string source) => State.Sources[source] = DateTimeOffset.MaxValue;
+
+    public Task CloseSourcesAsync(DateTimeOffset now)
+    {
+        foreach (
+            var source in State
+                .Sources.Where(source => source.Value == DateTimeOffset.MaxValue)
+                .ToList()
+        )
+            State.Sources[source.Key] = now;
+        return SaveAsync();
+    }
+
+    /// <summary>Returns whether work that began at some time may have read the values from a source.</summary>
+    public bool HasRead(string source, DateTimeOffset began) =>
+        State.Sources.TryGetValue(source, out var until) && began <= until;
+
+    public void Report(ErasurePlace place) => Unerasable.Add(Redact(place));
+
+    /// <summary>
+    /// Erases a place, unless the pass is read-only. The finding is saved first, because afterwards nothing shows that it existed.
+    /// </summary>
+    public async Task EraseAsync(ErasurePlace place, Func<Task> erase)
+    {
+        place = Redact(place);
+        Found.Add(place);
+        if (IsReadOnly)
+            return;
+
+        State = State with { Begun = [.. State.Begun.Union([place])] };
+        await SaveAsync();
+        try
+        {
+            await erase();
+        }
+        catch (Exception error)
+            when (error is ConflictException or NotFoundException or InvalidInputException)
+        {
+            // The final pass finds the place again, unless it was deleted in the meantime.
+            Failures[(place.Kind, place.Name)] = Values.Redact(error.Message);
+        }
+    }
+
+    private ErasurePlace Redact(ErasurePlace place) =>
+        new(place.Kind, Values.Redact(place.Name), Values.Redact(place.Detail));
+}

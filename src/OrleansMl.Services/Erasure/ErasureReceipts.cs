@@ -1,0 +1,65 @@
+using OrleansMl.Contracts.Erasure;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>Writes the receipt from the findings of an attempt's last pass.</summary>
+internal static class ErasureReceipts
+{
+    private static readonly string[] AlwaysOutOfReach =
+    [
+        "Backups, exports, downloads, import folders, and whatever was sent to devices, brokers, webhooks or consumers.",
+        "Files that users' code wrote outside the cluster's storage, and the temporary files of running work.",
+        "Log files and telemetry, whose error messages can quote a cell.",
+        "Disks of silos that are offline, old object versions in S3, and freed disk blocks.",
+        "Values that are spelled differently, part of a longer identifier, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, and compression other than one level of gzip, ZIP or Parquet.",
+        "Aggregates such as metrics, monitoring histograms and features that were already joined to other rows, and outputs that carry no identifier, such as logged outcomes.",
+        "The state of stateful models and cached responses, until they expire; manual labels of a labeling in the trash.",
+        "What models learned from data that the cluster does not hold: imported and federated models, and expired events.",
+    ];
+
+    public static ErasureReceipt Create(ErasureAttempt attempt, DateTimeOffset now)
+    {
+        var (state, isDryRun) = (attempt.State, attempt.State.Receipt.IsDryRun);
+        var left = isDryRun ? [] : attempt.Found;
+        List<ErasurePlace> remaining =
+        [
+            .. left.Select(place =>
+                place with
+                {
+                    Detail =
+                        $"{place.Detail}: {attempt.Failures.GetValueOrDefault((place.Kind, place.Name), "still present after several passes")}",
+                }
+            ),
+            .. attempt.Unerasable.Distinct(),
+        ];
+        var unfinished = left.Select(place => (place.Kind, place.Name)).ToHashSet();
+
+        return state.Receipt with
+        {
+            FinishedAt = now,
+            IsComplete =
+                !isDryRun
+                && remaining.Count == 0
+                && state.Models.Values.All(model => model.IsDeleted),
+            Erased = isDryRun
+                ? [.. attempt.Found.Distinct()]
+                : [.. state.Begun.Where(place => !unfinished.Contains((place.Kind, place.Name)))],
+            Remaining = remaining,
+            Models = [.. state.Models.Values],
+            OutOfReach =
+            [
+                .. DescribeScope(attempt.Record),
+                .. attempt.OutOfReach.Select(note => attempt.Values.Redact(note)),
+                .. AlwaysOutOfReach,
+            ],
+        };
+    }
+
+    private static IEnumerable<string> DescribeScope(ErasureRecord record)
+    {
+        if (record.Hashes.Any(hash => hash.SearchLength == 0))
+            yield return "Other columns, free text, notes, error messages, scoring requests and files, for the values that were matched only in the named columns. Short or common values are matched that way unless 'match' is 'everywhere'.";
+        if (record.Project is { } project)
+            yield return $"Everything outside project '{project}', including what other projects derived from its shared resources.";
+    }
+}

@@ -1,0 +1,35 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Erasure.Datasets;
+using OrleansMl.Services.Erasure.Models;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>Registers erasure.</summary>
+internal static class ErasureServiceCollectionExtensions
+{
+    // The steps are transient, because they remember what their attempt has searched.
+    public static IServiceCollection AddOrleansMlErasure(this IServiceCollection services) =>
+        services
+            .AddSingleton<Suppressions>()
+            .AddSingleton<Erasures>()
+            .AddSingleton<ImagePruning>()
+            .AddSingleton<ImportSuppression>()
+            .AddTransient<TableErasure>()
+            .AddTransient<DatasetErasure>()
+            .AddTransient<ShardErasure>()
+            .AddTransient<LabelErasure>()
+            .AddTransient<FeatureErasure>()
+            .AddTransient<StateErasure>()
+            .AddTransient<FileSearch>()
+            .AddTransient<ResultErasure>()
+            .AddTransient<AffectedModels>()
+            .AddTransient<ModelReplacement>()
+            .AddTransient<StorageCleanup>()
+            .AddWork<ErasureWork>(
+                ErasureWork.Kind,
+                options => (options.MaxAttempts, options.WaitsForComputeSlots) = (5, true)
+            );
+}

@@ -1,0 +1,156 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Erasure.Datasets;
+using OrleansMl.Services.Erasure.Models;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>
+/// Erases values in passes until a pass finds nothing. Every step is idempotent, so an attempt after a crash searches again and finds
+/// only what is left.
+/// </summary>
+internal sealed class ErasureWork(
+    IErasureStore store,
+    IProjects projects,
+    TableErasure tables,
+    DatasetErasure datasets,
+    FeatureErasure features,
+    StateErasure states,
+    FileSearch files,
+    ResultErasure results,
+    AffectedModels models,
+    ModelReplacement replacement,
+    StorageCleanup cleanup,
+    TimeProvider time
+) : IWork<ErasureWork.Reference, ErasureWork.Reference>
+{
+    public const string Kind = "erasure";
+
+    // Work that runs concurrently can copy rows after a pass has moved on.
+    private const int MaxPasses = 3;
+    private const int Stages = 4;
+
+    public async Task<Reference> RunAsync(
+        WorkContext<Reference, Reference> work,
+        CancellationToken stop
+    )
+    {
+        var (record, state) =
+            await store.FindAsync(work.Id, stop)
+            ?? throw new InvalidInputException($"Erasure '{work.Id}' was revoked.");
+        if (state.Receipt.FinishedAt is not null)
+            return work.Document;
+
+        var stage = 0;
+        var attempt = new ErasureAttempt(record, state, projects, SaveAsync);
+        await InheritAsync(attempt, stop);
+
+        if (state.Receipt.IsDryRun)
+            await SearchAsync(attempt, isReadOnly: true, stop);
+        else
+        {
+            await Task.Delay(Suppressions.MaxAge, time, stop);
+            await SearchAsync(attempt, isReadOnly: false, stop);
+
+            await work.ReportAsync(++stage, Stages, "stages");
+            await replacement.RunAsync(attempt, stop);
+
+            await work.ReportAsync(++stage, Stages, "stages");
+            await VerifyAsync(attempt, stop);
+
+            await work.ReportAsync(++stage, Stages, "stages");
+            await cleanup.RunAsync(attempt, stop);
+        }
+
+        stage = Stages;
+        await SaveAsync(
+            attempt.State with
+            {
+                Receipt = ErasureReceipts.Create(attempt, time.GetUtcNow()),
+                Begun = [],
+            }
+        );
+        return work.Document;
+
+        async Task SaveAsync(ErasureState next)
+        {
+            // A checkpoint is rejected if a newer attempt has taken over.
+            await work.ReportAsync(stage, Stages, "stages", work.Document);
+            await store.SaveAsync(next, stop);
+        }
+    }
+
+    private async Task VerifyAsync(ErasureAttempt attempt, CancellationToken stop)
+    {
+        for (var pass = 2; pass <= MaxPasses + 1; pass++)
+        {
+            await SearchAsync(attempt, isReadOnly: pass > MaxPasses, stop);
+            if (attempt.Found.Count == 0)
+                return;
+        }
+    }
+
+    // Each place is erased after the places that it is computed from.
+    private async Task SearchAsync(ErasureAttempt attempt, bool isReadOnly, CancellationToken stop)
+    {
+        attempt.BeginPass(isReadOnly);
+        await tables.EraseEventsAsync(attempt, stop);
+        await datasets.RunAsync(attempt, stop);
+        if (!isReadOnly)
+            await attempt.CloseSourcesAsync(time.GetUtcNow());
+
+        var mentions = new Mentions();
+        await states.RunAsync(attempt, mentions, stop);
+        await files.RunAsync(attempt, mentions, stop);
+        await features.RunAsync(attempt, mentions, stop);
+        await models.FindAsync(attempt, mentions, stop);
+        await results.RunAsync(attempt, mentions, stop);
+        await tables.EraseRowsAsync(attempt, stop);
+
+        foreach (var (kind, name) in mentions.Unclaimed)
+            attempt.Report(
+                new(
+                    kind,
+                    name,
+                    "its name, definition or files contain a value; delete and purge it"
+                )
+            );
+    }
+
+    /// <summary>Takes over what earlier erasures of the same values learned about the data that they have rewritten since.</summary>
+    private async Task InheritAsync(ErasureAttempt attempt, CancellationToken stop)
+    {
+        var (hashes, sources) = (
+            attempt.Record.Hashes.Select(hash => hash.Hash).ToHashSet(),
+            attempt.State.Sources
+        );
+        foreach (var (id, record) in await store.ListAsync(stop))
+        {
+            var isRelated =
+                id != attempt.State.Receipt.Id
+                && record.Project == attempt.Record.Project
+                && record.Columns.Any(attempt.Values.Names)
+                && record.Hashes.Any(hash => hashes.Contains(hash.Hash));
+            if (!isRelated || await store.FindAsync(id, stop) is not var (_, earlier))
+                continue;
+
+            // An unfinished erasure does not know when its sources became clean.
+            foreach (var (source, until) in earlier.Sources)
+            {
+                if (
+                    !sources.TryGetValue(source, out var known)
+                    || known == DateTimeOffset.MaxValue
+                    || (known < until && until != DateTimeOffset.MaxValue)
+                )
+                    sources[source] = until;
+            }
+            foreach (var (version, model) in earlier.Models)
+                attempt.EarlierModels[version] = model;
+        }
+    }
+
+    /// <summary>The task's document and result. Only administrators may read the erasure that it names.</summary>
+    public sealed record Reference(string Erasure);
+}

@@ -1,0 +1,168 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Erasure;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Datasets.PersonalData;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>Turns requests into hashes and submits their tasks. The values go no further than this class.</summary>
+public sealed class Erasures(
+    IErasureStore store,
+    IGrainFactory grains,
+    IProjects projects,
+    IClusterUpgrade upgrade,
+    TimeProvider time
+)
+{
+    /// <summary>Records an erasure, which suppresses its values from then on, and submits its task. Idempotent for one ID.</summary>
+    public async Task<ErasureReceipt> SubmitAsync(
+        ErasureRequest request,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        ErasureChecks.Check(request);
+        await upgrade.RequireAsync(IClusterUpgrade.Since030, "Erasure", cancellationToken);
+
+        var project = request.Record?.Project ?? request.Project;
+        var id = ChooseId(request.Id, project);
+        var task = grains.GetGrain<IWorkGrain>(id);
+        var existing = await store.FindAsync(id, cancellationToken);
+        if (
+            existing is null
+            && await task.GetAsync(cancellationToken) is not null
+            && await store.FindAsync(id, cancellationToken) is null
+        )
+            throw new ConflictException($"Task '{id}' already exists; choose another ID.");
+
+        var record =
+            request.Record ?? await HashAsync(request, id, existing?.Record.Key, cancellationToken);
+        if (new ErasedValues([record]).OccursIn(string.Join(' ', record.Columns.Append(id))))
+            throw new InvalidInputException(
+                "The erasure's ID and columns are stored, so they must not contain a value to erase."
+            );
+
+        var receipt = new ErasureReceipt
+        {
+            Id = id,
+            RecordId = record.Id,
+            Project = project,
+            Columns = record.Columns,
+            IsDryRun = request.DryRun,
+            RequestedBy = by,
+            RequestedAt = time.GetUtcNow(),
+        };
+        await store.AddAsync(
+            record,
+            new(receipt, request.Retrain, request.DeleteModels),
+            cancellationToken
+        );
+
+        var (stored, state) = (await store.FindAsync(id, CancellationToken.None))!.Value;
+        if (
+            JsonSerializer.Serialize(stored) != JsonSerializer.Serialize(record)
+            || (state.Receipt.IsDryRun, state.Retrain, state.DeleteModels)
+                != (request.DryRun, request.Retrain, request.DeleteModels)
+        )
+            throw new ConflictException(
+                $"Erasure '{id}' already exists with different values or options; choose another ID."
+            );
+
+        var spec = new WorkSpec
+        {
+            Kind = ErasureWork.Kind,
+            Document = JsonSerializer.Serialize(
+                new ErasureWork.Reference(id),
+                ContractsJson.Options
+            ),
+            SubmittedBy = by,
+        };
+        await GrainRetry.CallAsync(
+            () => task.SubmitAsync(spec, CancellationToken.None),
+            time,
+            CancellationToken.None
+        );
+        return state.Receipt;
+    }
+
+    private string ChooseId(string? chosen, string? project)
+    {
+        if (project is not null && !projects.Exists(project))
+            throw new NotFoundException($"Project '{project}' was not found.");
+
+        var owner = project ?? ProjectSnapshot.DefaultName;
+        var id = projects.Qualify(
+            owner,
+            chosen
+                ?? $"erasure-{time.GetUtcNow():yyyyMMdd-HHmmss}-{Guid.NewGuid().ToString("N")[..8]}"
+        );
+        if (!ResourceName.IsValid(id) || projects.OwnerOf(id) != owner)
+            throw new InvalidInputException(
+                $"id: expected 1 to {ResourceName.MaxLength} lower-case letters, digits, '.', '_' and '-', without another project's prefix."
+            );
+
+        projects.RequireNoProjectName(id);
+        return id;
+    }
+
+    private async Task<ErasureRecord> HashAsync(
+        ErasureRequest request,
+        string id,
+        string? key,
+        CancellationToken cancellationToken
+    )
+    {
+        // A project's erasures share a key, so that a cell is hashed once however many there are.
+        key ??=
+            (await store.ListAsync(cancellationToken))
+                .Select(erasure => erasure.Record)
+                .FirstOrDefault(record => record.Project == request.Project)
+                ?.Key
+            ?? RandomNumberGenerator.GetHexString(2 * ValueHasher.KeyBytes, lowercase: true);
+        var hasher = new ValueHasher(Convert.FromHexString(key));
+        var hashes = request.Values.Select(value => hasher.Hash(value, request.Match)).ToList();
+
+        // A dataset that is older than its project keeps the default project's pseudonyms.
+        foreach (
+            var project in request.Project is { } one
+                ? [one, ProjectSnapshot.DefaultName]
+                : projects.Names
+        )
+        {
+            using var pseudonyms = new Pseudonymizer(
+                await grains.GetGrain<IPseudonymKeyGrain>(project).GetAsync(cancellationToken)
+            );
+
+            // The pseudonym of 42 looks distinctive, but customer 42 and order 42 share it.
+            hashes.AddRange(
+                request.Values.Select(
+                    (value, i) =>
+                        hasher.Hash(
+                            pseudonyms.Replace(value),
+                            hashes[i].SearchLength > 0
+                                ? ErasureMatch.Everywhere
+                                : ErasureMatch.Columns
+                        )
+                )
+            );
+        }
+
+        return new()
+        {
+            Id = id,
+            Project = request.Project,
+            Columns = request.Columns,
+            Key = key,
+            Hashes = [.. hashes.Distinct()],
+        };
+    }
+}

@@ -1,0 +1,135 @@
+using System.IO.Compression;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>Searches every stored file that is not part of a dataset, and deletes the matches that MLflow clients logged.</summary>
+internal sealed class FileSearch(
+    IDatabaseSearch database,
+    ILocalArtifacts artifacts,
+    IParquetCells parquet,
+    ITrackedFiles tracked
+)
+{
+    // Files are immutable, so later passes read only new ones.
+    private readonly Dictionary<ArtifactId, bool> _searched = [];
+
+    public async Task RunAsync(
+        ErasureAttempt attempt,
+        Mentions mentions,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var file in await database.ListFilesAsync(cancellationToken))
+        {
+            var (type, name) = ResourceOf(file);
+            if (!attempt.Includes(name))
+                continue;
+
+            var place = type is "file" ? $"{file.Root}/{file.Path}" : name;
+            try
+            {
+                if (
+                    !attempt.Values.OccursIn(file.Path ?? "")
+                    && !await ContainsAsync(file.Artifact, attempt.Values, cancellationToken)
+                )
+                    continue;
+            }
+            catch (Exception error)
+                when (error
+                        is ArtifactNotFoundException
+                            or ArtifactCorruptException
+                            or InvalidDataException
+                )
+            {
+                attempt.Report(
+                    new(
+                        Mentions.KindOf(type),
+                        place,
+                        $"a file could not be searched: {error.Message}"
+                    )
+                );
+                continue;
+            }
+
+            if (type is "file")
+                await attempt.EraseAsync(
+                    new(type, place, "the whole file"),
+                    () => tracked.DeleteAsync(new(file.Root!), file.Path!, cancellationToken)
+                );
+            else
+                mentions.Add(type, name);
+        }
+    }
+
+    private static (string Type, string Name) ResourceOf(StoredFile file)
+    {
+        var owner =
+            file.Root?.StartsWith("model/", StringComparison.Ordinal) == true
+                ? file.Root
+                : file.Owner;
+        return owner.Split('/', ' ') switch
+        {
+            ["code", var type, var name, ..] => (type, name),
+            [var type, var name, ..] => (type, name),
+            _ => ("artifact", owner),
+        };
+    }
+
+    private async Task<bool> ContainsAsync(
+        ArtifactId artifact,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_searched.TryGetValue(artifact, out var contains))
+            return contains;
+
+        using var file = await artifacts.AcquireAsync(artifact, cancellationToken);
+        return _searched[artifact] = await DedicatedThread.RunAsync(
+            () => Contains(file, values, cancellationToken),
+            cancellationToken
+        );
+    }
+
+    private bool Contains(
+        IArtifactLease file,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    )
+    {
+        using var content = file.OpenRead();
+        Span<byte> magic = stackalloc byte[4];
+        _ = content.ReadAtLeast(magic, magic.Length, throwOnEndOfStream: false);
+        content.Position = 0;
+
+        if (magic.SequenceEqual("PAR1"u8))
+            return parquet.Any(
+                file.Path,
+                (column, cell) => values.Identifies(cell, column, []) || values.OccursIn(cell)
+            );
+        if (magic is [0x1f, 0x8b, 0x08, _])
+            return Search(new GZipStream(content, CompressionMode.Decompress));
+        if (magic is not [0x50, 0x4b, 0x03, 0x04])
+            return values.OccursIn(content, cancellationToken);
+
+        using var archive = new ZipArchive(content);
+        return archive.Entries.Any(entry =>
+            values.OccursIn(entry.FullName)
+            || Search(
+                entry.IsEncrypted
+                    ? throw new InvalidDataException("The ZIP file is encrypted.")
+                    : entry.Open()
+            )
+        );
+
+        bool Search(Stream decompressed)
+        {
+            using (decompressed)
+                return values.OccursIn(decompressed, cancellationToken);
+        }
+    }
+}

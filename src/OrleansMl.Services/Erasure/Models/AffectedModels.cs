@@ -1,0 +1,123 @@
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Erasure;
+
+namespace OrleansMl.Services.Erasure.Models;
+
+/// <summary>Finds the model versions that contain a value, were trained on erased rows, or descend from such a version.</summary>
+internal sealed class AffectedModels(IDatabaseSearch database, IGrainFactory grains)
+{
+    public async Task FindAsync(
+        ErasureAttempt attempt,
+        Mentions mentions,
+        CancellationToken cancellationToken
+    )
+    {
+        List<ModelVersionSnapshot> versions = [];
+        foreach (
+            var key in (await database.ListKeysAsync("model-version", cancellationToken)).Where(
+                attempt.Includes
+            )
+        )
+        {
+            if (
+                await grains.GetGrain<IModelVersionGrain>(key).GetAsync(cancellationToken) is
+                { } version
+            )
+                versions.Add(version with { Evaluations = [] });
+        }
+
+        var runs = mentions
+            .Tasks.Where(task => task.Resource.Kind is DeletionKinds.Run)
+            .ToDictionary(task => task.Resource.Name);
+        var datasets = (
+            await database.ListKeysAsync("dataset-version", cancellationToken)
+        ).ToHashSet();
+        var models = attempt.State.Models;
+        var existing = versions.Select(version => $"{version.Id}").ToHashSet();
+        foreach (var version in versions.OrderBy(version => version.CreatedAt))
+        {
+            mentions.RunsOfModels.Add($"{version.Lineage.Run}");
+            if (
+                FindReason(
+                    attempt,
+                    mentions,
+                    version,
+                    runs.GetValueOrDefault($"{version.Lineage.Run}")
+                ) is
+                { } reason
+            )
+                Add(attempt, version.Id, reason);
+            else if (version.Lineage.Dataset is { } dataset && !datasets.Contains($"{dataset}"))
+                attempt.OutOfReach.Add(
+                    $"What {version.Id} learned from {dataset}, which was deleted."
+                );
+        }
+
+        // A version that MLflow's client registered without an ONNX file has files, but no record.
+        foreach (var (kind, name) in mentions.Unclaimed.ToList())
+        {
+            if (
+                kind is not DeletionKinds.Model
+                || !ModelVersionId.TryParse(name, null, out var stored)
+            )
+                continue;
+
+            mentions.Claim(kind, name);
+            existing.Add(name);
+            Add(attempt, stored, "contains a value");
+        }
+
+        foreach (var (name, model) in models.ToList())
+            models[name] = model with { IsDeleted = !existing.Contains(name) };
+        await attempt.SaveAsync();
+    }
+
+    private static void Add(ErasureAttempt attempt, ModelVersionId version, string reason) =>
+        attempt.State.Models.TryAdd(
+            $"{version}",
+            new()
+            {
+                Version = version,
+                Reason = reason,
+                Replacement = attempt.EarlierModels.GetValueOrDefault($"{version}")?.Replacement,
+            }
+        );
+
+    private static string? FindReason(
+        ErasureAttempt attempt,
+        Mentions mentions,
+        ModelVersionSnapshot version,
+        StoredTask? run
+    )
+    {
+        var lineage = version.Lineage;
+        List<string> reasons = [];
+        if (
+            mentions.Claim(DeletionKinds.Model, $"{version.Id}")
+            || mentions.Contains(DeletionKinds.Run, $"{lineage.Run}")
+        )
+            reasons.Add("contains a value");
+
+        string[] sources = [$"data/{lineage.Data?.Source}", $"data/{lineage.Dataset}"];
+        if (
+            (
+                run?.Source
+                ?? Array.Find(sources, source => attempt.HasRead(source, version.CreatedAt))
+            ) is
+            { } erased
+        )
+            reasons.Add($"was trained on {erased}");
+
+        ModelVersionId?[] ancestors =
+        [
+            lineage.Parent,
+            lineage.QuantizedFrom,
+            .. lineage.Encoders ?? [],
+        ];
+        if (Array.Find(ancestors, attempt.Affects) is { } ancestor)
+            reasons.Add($"derives from {ancestor}");
+
+        return reasons.Count > 0 ? string.Join(" and ", reasons) : null;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Screening;
+using OrleansMl.Core.Search;
+using OrleansMl.Core.Training;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Labeling;
+
+namespace OrleansMl.Services.Erasure;
+
+/// <summary>A task, run or scoring job, read from its stored state because its grain hides it while it is in the trash.</summary>
+/// <param name="Resource">Its kind and ID.</param>
+/// <param name="SubmittedAt">When it was submitted.</param>
+/// <param name="HasEnded">Whether it has ended.</param>
+/// <param name="Source">An erased dataset version or topic that it read, if any.</param>
+/// <param name="KeepsRows">Whether its results hold rows or weights, even where they contain no identifier.</param>
+internal sealed partial record StoredTask(
+    ResourceRef Resource,
+    DateTimeOffset SubmittedAt,
+    bool HasEnded,
+    string? Source,
+    bool KeepsRows
+)
+{
+    private static readonly string[] KindsThatKeepRows =
+    [
+        ReportDocument.Kind,
+        AnalysisDocument.Kind,
+        ScreeningDocument.Kind,
+        ScreeningJob.Kind,
+        ValidateWork.Kind,
+        LabelAnalysisWork.Kind,
+        TrialDocument.Kind,
+    ];
+
+    /// <summary>Returns null for the state of any other grain.</summary>
+    public static StoredTask? Parse(StoredState state, ErasureAttempt attempt)
+    {
+        var kind = Mentions.KindOf(state.Type);
+        if (
+            kind is not (DeletionKinds.Task or DeletionKinds.Run or DeletionKinds.Job)
+            || JsonNode.Parse(state.Json) is not { } root
+            || root["spec"] is not { } spec
+        )
+            return null;
+
+        var course = root["course"] ?? root;
+        var submittedAt = (DateTimeOffset)course["submittedAt"]!;
+        var inputs =
+            $"{spec["dataset"]} {spec["data"]?["source"]} {spec["featureSources"]} {root["derivation"]?["inputs"]} {spec["document"]}";
+        var source = DatasetVersion()
+            .Matches(inputs)
+            .Select(match => $"data/{match.Groups["id"]}")
+            .Append($"topic/{spec["topic"]}")
+            .FirstOrDefault(input => attempt.HasRead(input, submittedAt));
+
+        return new(
+            new(kind, state.Key),
+            submittedAt,
+            (string?)course["phase"] is "succeeded" or "failed" or "cancelled",
+            source,
+            kind is not DeletionKinds.Task || KindsThatKeepRows.Contains((string?)spec["kind"])
+        );
+    }
+
+    [GeneratedRegex(
+        @"(?<![\w./-])(data/)?(?<id>[a-z0-9._-]{1,100}@[0-9]+)",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
+    private static partial Regex DatasetVersion();
+}

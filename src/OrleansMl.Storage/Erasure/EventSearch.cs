@@ -1,0 +1,78 @@
+using System.Data.Common;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
+using OrleansMl.Storage.Events;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Storage.Erasure;
+
+/// <summary>Finds and deletes a topic's events that concern erased values. The other events keep their positions.</summary>
+internal sealed class EventSearch(Database database, EventRows rows, string topic)
+{
+    private const int EventsPerTransaction = 500;
+    private const string AtPosition = "topic = @topic AND part = @part AND position = @position";
+
+    public async Task<DatabaseFinding?> FindAsync(
+        ErasedValues values,
+        CancellationToken cancellationToken
+    )
+    {
+        HashSet<EventPosition> found = [];
+        await database.ScanAsync(
+            $"SELECT {EventRows.Columns} FROM oml_event WHERE topic = @topic UNION ALL SELECT {EventRows.Columns} FROM oml_event_dead WHERE topic = @topic",
+            row =>
+            {
+                var logged = EventRows.Read(row);
+                if (JsonEraser.Concerns(values, logged.Message))
+                    found.Add(new(logged.Partition, logged.Position));
+            },
+            cancellationToken,
+            ("topic", topic)
+        );
+
+        return found.Count == 0
+            ? null
+            : new(
+                new("topic", topic, Plurals.Count(found.Count, "event")),
+                token => DeleteAsync(found, token)
+            );
+    }
+
+    private async Task DeleteAsync(
+        HashSet<EventPosition> events,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var batch in events.Chunk(EventsPerTransaction))
+            await database.TransactAsync(
+                "erase events",
+                (connection, token) => DeleteAsync(connection, batch, token),
+                cancellationToken
+            );
+    }
+
+    private async Task<int> DeleteAsync(
+        DbConnection connection,
+        EventPosition[] events,
+        CancellationToken cancellationToken
+    )
+    {
+        await rows.LockAllAsync(connection, topic, cancellationToken);
+        foreach (var (partition, position) in events)
+            await connection.RunAsync(
+                $"""
+                UPDATE oml_event_partition SET bytes = bytes - coalesce((SELECT length(payload) FROM oml_event WHERE {AtPosition}), 0)
+                WHERE topic = @topic AND part = @part;
+                DELETE FROM oml_event_id WHERE topic = @topic AND event_id = (SELECT event_id FROM oml_event WHERE {AtPosition});
+                DELETE FROM oml_event WHERE {AtPosition};
+                DELETE FROM oml_event_dead WHERE {AtPosition}
+                """,
+                cancellationToken,
+                ("topic", topic),
+                ("part", partition),
+                ("position", position)
+            );
+        return events.Length;
+    }
+}

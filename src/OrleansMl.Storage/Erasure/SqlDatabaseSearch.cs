@@ -1,0 +1,131 @@
+using System.Data.Common;
+using System.Text;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Storage.Events;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Storage.Erasure;
+
+/// <summary>Reads grain states and artifact references directly, which also finds those that no catalogue lists.</summary>
+internal sealed class SqlDatabaseSearch(Database database, EventRows events) : IDatabaseSearch
+{
+    private const string Identity = "GrainTypeString, GrainIdN0, GrainIdN1, GrainIdExtensionString";
+
+    public async Task<IReadOnlyList<string>> ListKeysAsync(
+        string type,
+        CancellationToken cancellationToken
+    )
+    {
+        var spellings = await ReadSpellingsAsync(cancellationToken);
+        return await database.QueryAsync(
+            "list grains",
+            $"SELECT {Identity} FROM OrleansStorage WHERE GrainTypeString = @type AND PayloadBinary IS NOT NULL",
+            row => KeyOf(row, spellings),
+            cancellationToken,
+            ("type", type)
+        );
+    }
+
+    public async Task ReadStatesAsync(Action<StoredState> read, CancellationToken cancellationToken)
+    {
+        var spellings = await ReadSpellingsAsync(cancellationToken);
+        await database.ScanAsync(
+            $"SELECT {Identity}, PayloadBinary FROM OrleansStorage WHERE PayloadBinary IS NOT NULL",
+            row =>
+                read(
+                    new(
+                        row.GetString(0),
+                        KeyOf(row, spellings),
+                        Encoding.UTF8.GetString(row.GetFieldValue<byte[]>(4))
+                    )
+                ),
+            cancellationToken
+        );
+    }
+
+    public Task ReplaceStateAsync(
+        StoredState state,
+        string json,
+        CancellationToken cancellationToken
+    ) =>
+        database.RunAsync(
+            "redact a grain's state",
+            """
+            UPDATE OrleansStorage SET PayloadBinary = @new, Version = Version + 1
+            WHERE GrainTypeString = @type AND ltrim(coalesce(GrainIdExtensionString, @key), '=') = @key AND PayloadBinary = @old
+            """,
+            cancellationToken,
+            ("type", state.Type),
+            ("key", state.Key),
+            ("old", Encoding.UTF8.GetBytes(state.Json)),
+            ("new", Encoding.UTF8.GetBytes(json))
+        );
+
+    public async Task<IReadOnlyList<StoredFile>> ListFilesAsync(
+        CancellationToken cancellationToken
+    ) =>
+        await database.QueryAsync(
+            "list files",
+            """
+            SELECT owner, artifact, root, path FROM oml_tracked_file
+            UNION ALL
+            SELECT owner, artifact, NULL, NULL FROM oml_artifact_reference WHERE owner NOT LIKE 'dataset/%' AND owner NOT LIKE 'file/%'
+            """,
+            row => new StoredFile(
+                row.GetString(0),
+                ArtifactId.Parse(row.GetString(1)),
+                row.GetValue(2) as string,
+                row.GetValue(3) as string
+            ),
+            cancellationToken
+        );
+
+    public async Task<IReadOnlyList<string>> ListTopicsAsync(CancellationToken cancellationToken) =>
+        await database.QueryAsync(
+            "list topics",
+            "SELECT topic FROM oml_topic UNION SELECT topic FROM oml_event_dead",
+            row => row.GetString(0),
+            cancellationToken
+        );
+
+    public Task<DatabaseFinding?> FindEventsAsync(
+        string topic,
+        ErasedValues values,
+        CancellationToken cancellationToken
+    ) => new EventSearch(database, events, topic).FindAsync(values, cancellationToken);
+
+    public Task<IReadOnlyList<DatabaseFinding>> FindRowsAsync(
+        ErasedValues values,
+        Func<string?, bool> includes,
+        CancellationToken cancellationToken
+    ) => new TableSearch(database, values, includes).FindAsync(cancellationToken);
+
+    // Orleans stores a key that looks like a GUID or a hexadecimal number in numeric columns; see NumericGrainKeys.
+    private static string KeyOf(DbDataReader row, Dictionary<(string, string), string> spellings)
+    {
+        if (row.GetValue(3) is string key)
+            return key.TrimStart('=');
+
+        var (first, second) = (row.GetInt64(1), row.GetInt64(2));
+        return first == 0
+            ? spellings.GetValueOrDefault(
+                (NumericGrainKeys.KindOf(row.GetString(0)), $"{second:x}"),
+                $"{second:x}"
+            )
+            : $"{new Guid([.. BitConverter.GetBytes(first), .. BitConverter.GetBytes(second)]):N}";
+    }
+
+    private async Task<Dictionary<(string, string), string>> ReadSpellingsAsync(
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = await database.QueryAsync(
+            "read numeric names",
+            "SELECT kind, number, owners FROM oml_numeric_key",
+            row => ((row.GetString(0), row.GetString(1)), row.GetString(2).Split(' ')[0]),
+            cancellationToken
+        );
+        return rows.ToDictionary();
+    }
+}
