@@ -46,6 +46,10 @@ public interface IOrleansMlClient
     /// <inheritdoc cref="OrleansMlClient.Models"/>
     IModelsClient Models { get; }
 
+    /// <inheritdoc cref="OrleansMlClient.Bundles"/>
+    IBundlesClient Bundles =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Bundles)}.");
+
     /// <inheritdoc cref="OrleansMlClient.Pipelines"/>
     IPipelinesClient Pipelines { get; }
 

@@ -65,6 +65,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Runs = new RunsClient(_transport);
         Experiments = new ExperimentsClient(_transport);
         Models = new ModelsClient(_transport);
+        Bundles = new BundlesClient(_transport);
         Reports = new ReportsClient(_transport);
         Keys = new KeysClient(_transport);
         Projects = new ProjectsClient(_transport);
@@ -102,6 +103,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>The client for the model registry. Use it to manage versions and aliases, and to import or download models.</summary>
     public ModelsClient Models { get; }
+
+    /// <summary>The client that moves models between projects and clusters.</summary>
+    public BundlesClient Bundles { get; }
 
     /// <summary>The client that saves, validates, lists and gets pipelines of several models.</summary>
     public PipelinesClient Pipelines { get; }
@@ -270,6 +274,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IExperimentsClient IOrleansMlClient.Experiments => Experiments;
 
     IModelsClient IOrleansMlClient.Models => Models;
+
+    IBundlesClient IOrleansMlClient.Bundles => Bundles;
 
     IPipelinesClient IOrleansMlClient.Pipelines => Pipelines;
 

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Gateway.Bundles;
 using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Erasure;
@@ -58,6 +59,7 @@ public static class GatewayEndpoints
         ModelEndpoints.Map(app);
         ReviewEndpoints.Map(app);
         ReportEndpoints.Map(app);
+        BundleEndpoints.Map(app);
         ServingPolicyEndpoints.Map(app);
         TrafficEndpoints.Map(app);
         PipelineEndpoints.Map(app);

@@ -27,7 +27,7 @@ public sealed class GatewayOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxUploadFiles { get; set; } = 1000;
 
-    /// <summary>Maximum size in bytes of an imported ONNX file. The upload is buffered on disk.</summary>
+    /// <summary>Maximum size in bytes of an imported ONNX file or model bundle. The upload is buffered on disk.</summary>
     /// <value>The default is 2 GiB, the size limit of a single ONNX file.</value>
     [Range(1, double.PositiveInfinity)]
     public long MaxModelBytes { get; set; } = 2L << 30;

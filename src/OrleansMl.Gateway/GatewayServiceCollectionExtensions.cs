@@ -25,6 +25,7 @@ using OrleansMl.Gateway.Serving.Repository;
 using OrleansMl.Gateway.Training;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Gateway.Trust.Jwt;
+using OrleansMl.Services.Bundles;
 using OrleansMl.Services.Code;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Features.Inputs;
@@ -95,6 +96,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ImportResponder>();
         services.AddSingleton<ModelImports>();
         services.AddSingleton<ModelReviews>();
+        services.AddSingleton<ReferenceExport>().AddSingleton<BundledFeatures>();
         services.TryAddSingleton<Derivations>();
         services.AddProjectIsolation();
         services.TryAddSingleton<TrainingStarts>();

@@ -38,6 +38,7 @@ internal static class ModelCommand
             ModelWatchCommands.Alerts(),
             ModelFileCommands.Import(),
             ModelFileCommands.Export(),
+            BundleCommands.Copy(),
         }.Examples(
             "oml model show fashion",
             "oml model alias fashion champion 3",

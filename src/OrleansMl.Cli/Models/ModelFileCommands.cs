@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansMl.Client.Models;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Preprocessing;
 
@@ -12,12 +13,12 @@ internal static class ModelFileCommands
     {
         var command = new Command(
             "import",
-            "Import an ONNX file or a Hugging Face model as a model's next version."
+            "Import an ONNX file, a Hugging Face model or a bundle as a model's next version."
         );
         var model = command.Argument<string>("MODEL", "The name of a new or existing model.");
         var files = command.Argument<string[]>(
             "FILE",
-            "The ONNX file and its external weight files, if any (model.onnx.data). Alternatively, a Hugging Face model folder or hf://ORG/REPO[@REVISION], which is imported with its preprocessing.",
+            "The ONNX file and its external weight files, if any (model.onnx.data). Alternatively, a Hugging Face model folder or hf://ORG/REPO[@REVISION], which is imported with its preprocessing. Or a bundle from 'oml model export'.",
             arity: ArgumentArity.OneOrMore
         );
         var preprocessing = command.Option<string?>(
@@ -76,6 +77,17 @@ internal static class ModelFileCommands
         );
         return command.Runs(async session =>
         {
+            if (BundleCommands.IsBundle(session.Get(files)[0]))
+            {
+                await BundleCommands.ImportAsync(
+                    session,
+                    command,
+                    session.Get(model),
+                    session.Get(files)
+                );
+                return;
+            }
+
             var (path, weights) = ModelFirst(session.Get(files));
             var names = session.Get(labels);
             var isFile = File.Exists(names);
@@ -144,7 +156,7 @@ internal static class ModelFileCommands
     {
         var command = new Command(
             "export",
-            "Download a version's ONNX file or weights, and verify the download's SHA-256."
+            "Download a version's ONNX file, weights or bundle, and verify the download's SHA-256."
         );
         var model = command.Argument<string>(
             "MODEL",
@@ -159,6 +171,10 @@ internal static class ModelFileCommands
             "--original",
             "Download an imported ONNX file as it was uploaded, before its graph was rewritten for serving."
         );
+        var bundle = command.Option<bool>(
+            "--bundle",
+            "Download a bundle, with which another cluster serves, monitors and fine-tunes the version like this one. The default if FILE ends in .omlbundle."
+        );
         command.Validates(result =>
         {
             if (result.GetValue(weights) && result.GetValue(original))
@@ -166,12 +182,23 @@ internal static class ModelFileCommands
         });
         command.Examples(
             "oml model export fashion@champion fashion.onnx",
+            "oml model export fashion@champion fashion.omlbundle",
             "oml model export fashion@3 fashion.safetensors --weights"
         );
         return command.Runs(async session =>
         {
             var (name, reference) = await ModelReference.ParseAsync(session, session.Get(model));
             var path = session.Get(file);
+            if (session.Get(bundle) || BundleCommands.HasExtension(path))
+            {
+                if (session.Get(weights) || session.Get(original))
+                    throw new InvalidInputException(
+                        "A bundle contains all of a version's files. Remove --weights and --original."
+                    );
+                await BundleCommands.ExportAsync(session, name, reference ?? "latest", path);
+                return;
+            }
+
             var onnx = session.Get(original) ? ModelFile.Original : ModelFile.Onnx;
             var bytes = await session.Client.Models.DownloadAsync(
                 name,

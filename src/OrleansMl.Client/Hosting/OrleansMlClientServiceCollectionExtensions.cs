@@ -70,6 +70,7 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Experiments);
         AddPart(client => client.Code);
         AddPart(client => client.Models);
+        AddPart(client => client.Bundles);
         AddPart(client => client.Pipelines);
         AddPart(client => client.Topics);
         AddPart(client => client.Repository);

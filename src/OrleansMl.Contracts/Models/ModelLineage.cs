@@ -73,4 +73,9 @@ public sealed record ModelLineage
     [Id(110)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ModelVersionId>? Encoders { get; init; }
+
+    /// <summary>The original lineage, if the version was imported from a model bundle.</summary>
+    [Id(150)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BundleOrigin? Bundle { get; init; }
 }

@@ -76,7 +76,7 @@ public sealed record ModelVersionSnapshot
     /// <summary>Returns the files that belong to the version.</summary>
     public IReadOnlyList<Artifacts.ArtifactId> GetFiles() =>
         [
-            .. new[] { Onnx, Weights, Golden, Lineage.Original }
+            .. new[] { Onnx, Weights, Golden, Lineage.Original, Lineage.Bundle?.Reference }
                 .OfType<Artifacts.ArtifactId>()
                 .Distinct(),
         ];

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
@@ -78,4 +79,9 @@ public sealed record ReportSummary
     /// <summary>The number of evaluated rows; 0 if unknown.</summary>
     [Id(14)]
     public int Rows { get; init; }
+
+    /// <summary>Whether the report came with a model bundle. Its dataset is then unknown here, so only the model's own project may read it.</summary>
+    [Id(30)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFromBundle { get; init; }
 }

@@ -25,10 +25,10 @@ internal sealed class ReferenceColumns
         _manifest = manifest;
         _statistics = manifest?.Statistics.FirstOrDefault(s => s.Split == policy.ReferenceSplit);
         _version = version;
-        if (
-            manifest is not null
-            && (policy.Reference is null || manifest.Id == version.Lineage.Dataset)
-        )
+        var isTrainingData = policy.Reference is null
+            ? version.Lineage.Bundle is not { } bundle || manifest?.Id == bundle.Dataset
+            : manifest?.Id == version.Lineage.Dataset;
+        if (manifest is not null && isTrainingData)
             _predictedSplit = policy.ReferenceSplit;
         var signature = TrainedColumns.SignatureOf(version);
         foreach (var tensor in signature.Inputs.Concat(signature.Outputs))
@@ -47,7 +47,7 @@ internal sealed class ReferenceColumns
     public bool Known => _statistics is not null;
 
     /// <summary>Whether the version comes from a training run.</summary>
-    public bool IsTrainedHere => _version.Lineage.Run is not null;
+    public bool IsTrainedHere => (_version.Lineage.Run ?? _version.Lineage.Bundle?.Run) is not null;
 
     /// <summary>Returns the distribution of an output's predictions for the reference rows, or null when training stored none.</summary>
     public OutputSummary? FindPredictions(string output) =>

@@ -77,13 +77,16 @@ internal static class StorageEndpoints
         }
 
         var caller = Caller.Of(context).Grant;
+        var trash = await reader.FindTrashAsync(context.RequestAborted);
         List<ProjectStorageUsage> usages = [];
         foreach (
             var project in only is null
                 ? projects.Names.Where(name => caller.Has(Permission.Read, name))
                 : [only]
         )
-            usages.Add(await reader.ReadProjectAsync(project, kind, limit, context.RequestAborted));
+            usages.Add(
+                await reader.ReadProjectAsync(project, kind, limit, trash, context.RequestAborted)
+            );
 
         var includesCluster =
             only is null && Caller.Policy(context).CoversCluster(caller, Permission.Read);

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Trust;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Maintenance;
 using OrleansMl.Services.Projects;
 
@@ -14,14 +15,25 @@ internal sealed class StorageUsageReader(
     ArtifactSizes sizes,
     IArtifactReferences references,
     StorageMaintenance maintenance,
-    IDatabaseMaintenance? database = null
+    IDatabaseMaintenance? database = null,
+    IDeletions? deletions = null
 )
 {
+    /// <summary>Lists the files that only the trash references, with their sizes.</summary>
+    public async Task<IReadOnlyDictionary<ArtifactId, long>> FindTrashAsync(
+        CancellationToken cancellationToken
+    ) =>
+        await maintenance.FindExclusiveAsync(
+            deletions is null ? [] : await deletions.ListTrashOwnersAsync(cancellationToken),
+            cancellationToken
+        );
+
     /// <summary>Measures a project, and lists its largest resources of one kind or of all kinds.</summary>
     public async Task<ProjectStorageUsage> ReadProjectAsync(
         string project,
         string? kind,
         int limit,
+        IReadOnlyDictionary<ArtifactId, long> trash,
         CancellationToken cancellationToken
     )
     {
@@ -44,6 +56,7 @@ internal sealed class StorageUsageReader(
         {
             Project = project,
             Bytes = bytes.Values.Sum(),
+            TrashBytes = files.Keys.Sum(file => trash.GetValueOrDefault(file)),
             QuotaBytes = projects.QuotasOf(project).StoredBytes,
             Kinds = resources
                 .GroupBy(resource => resource.Kind, resource => resource.Bytes)

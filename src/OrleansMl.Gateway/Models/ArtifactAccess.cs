@@ -2,8 +2,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Projects;
 
@@ -29,10 +31,38 @@ internal static class ArtifactAccess
         var isReadable = owners.Any(owner =>
             readsAll ? !IsTaskInput(owner) : MayRead(owner, context)
         );
+        if (isReadable && !readsAll)
+            isReadable = !await IsSharedReferenceAsync(artifact, owners, context);
+
         if (!isReadable || await IsPrivateAsync(owners, privateDatasets, context.RequestAborted))
             throw new NotFoundException(
                 $"Artifact {artifact} was not found in the projects that you can read."
             );
+    }
+
+    // Sharing a model does not share its training data, which a bundle's drift reference describes.
+    private static async Task<bool> IsSharedReferenceAsync(
+        ArtifactId artifact,
+        IEnumerable<string> owners,
+        HttpContext context
+    )
+    {
+        foreach (var owner in owners.Where(owner => MayRead(owner, context)))
+        {
+            if (
+                owner.Split('/') is not ["model", var id]
+                || Caller.May(context, Permission.Read, ResourceKind.Model, id, ownerOnly: true)
+            )
+                return false;
+
+            var version = await context
+                .Grain<IModelVersionGrain>(id)
+                .GetAsync(context.RequestAborted);
+            if (version is not null && version.Lineage.Bundle?.Reference != artifact)
+                return false;
+        }
+
+        return true;
     }
 
     private static async Task<bool> IsPrivateAsync(

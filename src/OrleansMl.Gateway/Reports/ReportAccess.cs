@@ -15,6 +15,15 @@ internal static class ReportAccess
     /// <exception cref="Operations.RequestException">The caller may not: 403.</exception>
     public static async Task RequireReadAsync(HttpContext context, ReportSummary report)
     {
+        if (report.IsFromBundle)
+            Caller.Require(
+                context,
+                Permission.Read,
+                ResourceKind.Model,
+                report.Model.Name,
+                ownerOnly: true
+            );
+
         foreach (
             var id in new[] { report.Dataset, report.TrainingDataset }.OfType<DatasetVersionId>()
         )

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Rows;
@@ -17,6 +18,7 @@ namespace OrleansMl.Grains.Scoring;
 /// <summary>Scores a stored request or a dataset version, resuming after the last recorded chunk.</summary>
 internal sealed class ScoringWork(
     IGrainFactory grains,
+    ILocalArtifacts artifacts,
     DatasetScoring datasets,
     RequestScoring requests,
     ModelSignatures signatures,
@@ -65,7 +67,7 @@ internal sealed class ScoringWork(
             };
             using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
             var training = await GrainRetry.CallAsync(
-                () => TrainingDatasets.FindAsync(models, grains, job.Spec.Model, stop),
+                () => TrainingDatasets.FindAsync(models, grains, artifacts, job.Spec.Model, stop),
                 time,
                 stop
             );

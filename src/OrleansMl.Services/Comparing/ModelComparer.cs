@@ -143,6 +143,7 @@ public sealed class ModelComparer(
         {
             var units = await TrainingDatasets.CompareUnitsAsync(
                 grains,
+                artifacts,
                 version,
                 dataset,
                 side.ColumnNames,

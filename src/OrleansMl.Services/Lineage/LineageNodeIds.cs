@@ -124,6 +124,14 @@ public static class LineageNodeIds
         if (lineage.Parent is { } parent)
             inputs.Add(Of(parent));
         inputs.AddRange((lineage.Encoders ?? []).Select(Of));
+        if (lineage.Bundle is not null)
+            inputs.AddRange(
+                version
+                    .Signature.Inputs.Select(input => input.Feature?.View)
+                    .OfType<string>()
+                    .Distinct()
+                    .Select(OfView)
+            );
         var operation =
             lineage.Run is not null ? "training"
             : lineage.Parent is not null ? "rounds"

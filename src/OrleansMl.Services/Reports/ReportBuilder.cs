@@ -93,6 +93,7 @@ internal sealed partial class ReportBuilder(
 
         var units = await TrainingDatasets.CompareUnitsAsync(
             grains,
+            artifacts,
             version,
             dataset,
             data.Mapping.Columns.Select(column => column.Name).Append(data.Target.Truth.Name),

@@ -1,7 +1,9 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Validation;
+using OrleansMl.Core.Watching;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Scoring;
@@ -13,6 +15,7 @@ public static class TrainingDatasets
     public static async Task<DatasetManifest?> FindAsync(
         IModelSource models,
         IGrainFactory grains,
+        ILocalArtifacts? artifacts,
         ModelVersionId version,
         CancellationToken cancellationToken
     )
@@ -20,12 +23,13 @@ public static class TrainingDatasets
         ArgumentNullException.ThrowIfNull(models);
         ArgumentNullException.ThrowIfNull(grains);
         var snapshot = await models.FindVersionAsync(version, cancellationToken);
-        return await DescribeAsync(grains, snapshot, cancellationToken);
+        return await DescribeAsync(grains, artifacts, snapshot, cancellationToken);
     }
 
     /// <summary>Describes the columns whose unit in an evaluated dataset differs from that in a version's training data.</summary>
     internal static async Task<IReadOnlyList<string>> CompareUnitsAsync(
         IGrainFactory grains,
+        ILocalArtifacts? artifacts,
         ModelVersionSnapshot version,
         DatasetManifest evaluated,
         IEnumerable<string> columns,
@@ -36,17 +40,25 @@ public static class TrainingDatasets
             return [];
 
         // A private dataset does not reveal its units.
-        return await DescribeAsync(grains, version, cancellationToken) is { Policy: null } training
+        return
+            await DescribeAsync(grains, artifacts, version, cancellationToken)
+                is { Policy: null } training
             ? RecordedUnits.CompareWithTraining(evaluated, training.Schema, columns)
             : [];
     }
 
     private static async Task<DatasetManifest?> DescribeAsync(
         IGrainFactory grains,
+        ILocalArtifacts? artifacts,
         ModelVersionSnapshot? version,
         CancellationToken cancellationToken
     )
     {
+        if (version?.Lineage.Bundle?.Reference is { } bundled)
+            return (
+                await BundledReference.ReadAsync(artifacts, bundled, cancellationToken)
+            ).Training;
+
         // With feature views, Dataset is the joined training set.
         var lineage = version?.Lineage;
         if ((lineage?.Data?.Source ?? lineage?.Dataset) is not { } id)

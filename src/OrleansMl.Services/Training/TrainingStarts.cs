@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Architectures;
@@ -100,7 +101,13 @@ public sealed class TrainingStarts(
         {
             var source =
                 original.Name == id.Name
-                    ? await grain.GetVersionAsync(original.Version, cancellationToken)
+                || (
+                    version.Lineage.Bundle is not null
+                    && original.Name == $"{id.Name}-{BundleEntry.OriginalSuffix}"
+                )
+                    ? await grains
+                        .GetGrain<IModelGrain>(original.Name)
+                        .GetVersionAsync(original.Version, cancellationToken)
                     : null;
             version =
                 source

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching;
@@ -14,8 +16,12 @@ using OrleansMl.Services.Serving.Routing;
 namespace OrleansMl.Services.Watching;
 
 /// <summary>Versions' profiles on this silo. What one is made of never changes within a revision of the policy, so that a remembered one needs no check. Thread-safe.</summary>
-internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains, IProjects projects)
-    : IExplanationReferences
+internal sealed class WatchProfiles(
+    IModelSource models,
+    IGrainFactory grains,
+    IProjects projects,
+    ILocalArtifacts? artifacts = null
+) : IExplanationReferences
 {
     private static readonly WatchPolicy Unwatched = new();
     private const int MaxRemembered = 1_024;
@@ -54,13 +60,19 @@ internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains, I
         var record =
             await models.FindVersionAsync(version, cancellationToken)
             ?? throw new NotFoundException($"Model version {version} was not found.");
-        var profile = ProfileBuilder.Build(
-            record,
-            isRevoked
-                ? null
-                : await FindAsync(policy.Reference ?? record.Lineage.Dataset, cancellationToken),
-            policy
-        );
+        var profile =
+            policy.Reference is null && record.Lineage.Bundle?.Reference is { } bundled
+                ? await BuildBundledAsync(record, bundled, policy, cancellationToken)
+                : ProfileBuilder.Build(
+                    record,
+                    isRevoked
+                        ? null
+                        : await FindAsync(
+                            policy.Reference ?? record.Lineage.Dataset,
+                            cancellationToken
+                        ),
+                    policy
+                );
         if (_profiles.Count >= MaxRemembered)
             _profiles.Clear();
         _profiles[key] = profile;
@@ -69,6 +81,22 @@ internal sealed class WatchProfiles(IModelSource models, IGrainFactory grains, I
 
     /// <summary>Forgets the profiles, because an erasure may have changed their reference datasets.</summary>
     public void Clear() => _profiles.Clear();
+
+    private async Task<VersionProfile> BuildBundledAsync(
+        ModelVersionSnapshot version,
+        ArtifactId file,
+        WatchPolicy policy,
+        CancellationToken cancellationToken
+    )
+    {
+        var reference = await BundledReference.ReadAsync(artifacts, file, cancellationToken);
+        var profile = ProfileBuilder.Build(version, reference.Drift, policy);
+        return profile with
+        {
+            Distance = profile.Distance is { } distance ? distance with { Bundled = file } : null,
+            Descriptors = [.. profile.Descriptors.Select(plan => plan with { Bundled = file })],
+        };
+    }
 
     private async Task<DatasetManifest?> FindAsync(
         DatasetVersionId? reference,

@@ -75,6 +75,9 @@ compare_runs = _default.compare_runs
 load_weights = _default.load_weights
 deploy = _default.deploy
 import_model = _default.import_model
+export_bundle = _default.export_bundle
+import_bundle = _default.import_bundle
+copy_model = _default.copy_model
 predict = _default.predict
 report_outcomes = _default.report_outcomes
 get_model = _default.get_model
@@ -132,10 +135,12 @@ __all__ = [
     "apply_labeling",
     "auto",
     "compare_runs",
+    "copy_model",
     "delete_alias",
     "deploy",
     "erase",
     "evaluate",
+    "export_bundle",
     "export_dataset",
     "get_aliases",
     "get_dataset",
@@ -146,6 +151,7 @@ __all__ = [
     "get_model",
     "get_run",
     "get_task",
+    "import_bundle",
     "import_dataset",
     "import_model",
     "lift_dataset_privacy",

@@ -4,12 +4,14 @@ import http.client
 import json
 import os
 import random
+import shutil
 import ssl
 import time
 import urllib.error
 import urllib.request
 import uuid
 from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -84,6 +86,23 @@ class Transport:
 
     def send(self, method: str, path: str, body: Body | None = None, /, **query: object) -> Any:
         return self.call(method, path, read_json, query=query, body=body, timeout=TRANSFER_TIMEOUT)
+
+    def download(self, path: str, target: Path) -> Path:
+        """Saves a response as a file, which appears only once it is complete."""
+        partial = target.with_name(f"{target.name}.{new_id()}.partial")
+
+        def save(response: http.client.HTTPResponse) -> None:
+            with partial.open("wb") as output:
+                shutil.copyfileobj(response, output)
+            if response.length:
+                raise http.client.IncompleteRead(b"", response.length)
+
+        try:
+            self.call("GET", path, save, timeout=TRANSFER_TIMEOUT)
+            partial.replace(target)
+        finally:
+            partial.unlink(missing_ok=True)
+        return target
 
     def pages(self, path: str, **query: object) -> Iterator[Json]:
         """Yields the summaries of a paged list."""

@@ -1,6 +1,7 @@
 """The client."""
 
 from ._transport import Transport
+from .calls.bundles import BundleCalls
 from .calls.code import CodeCalls
 from .calls.deployment import DeploymentCalls
 from .calls.erasures import ErasureCalls
@@ -13,6 +14,7 @@ from .calls.training import TrainingCalls
 
 
 class Client(
+    BundleCalls,
     CodeCalls,
     DeploymentCalls,
     ErasureCalls,

@@ -1,15 +1,13 @@
 """The handle of a background task."""
 
 import os
-import shutil
 import time
-from http.client import HTTPResponse, IncompleteRead
 from pathlib import Path
 from typing import Any, Self
 
 from ._display import Displayed
 from ._progress import ProgressBar
-from ._transport import Json, Transport, api, new_id
+from ._transport import Json, Transport, api
 from .errors import NotFoundError, OrleansMlError, TaskFailedError, UnavailableError
 
 # Tasks survive a restart of the cluster, so waiting for one does too.
@@ -94,20 +92,7 @@ class Task(Displayed):
         return self._save(api(self._route, self.id, "files", file), target)
 
     def _save(self, route: str, target: Path) -> Path:
-        partial = target.with_name(f"{target.name}.{new_id()}.partial")
-
-        def save(response: HTTPResponse) -> None:
-            with partial.open("wb") as output:
-                shutil.copyfileobj(response, output)
-            if response.length:
-                raise IncompleteRead(b"", response.length)
-
-        try:
-            self._transport.call("GET", route, save)
-            partial.replace(target)
-        finally:
-            partial.unlink(missing_ok=True)
-        return target
+        return self._transport.download(route, target)
 
     def _poll(self, bar: ProgressBar, timeout: float | None) -> None:
         started = last_seen = time.monotonic()

@@ -148,7 +148,11 @@ public sealed class OutOfDistributionTests
         var profile = ProfileBuilder.Build(Version, manifest, Policy);
         var sample = new DistanceSample(profile.Distance!);
         sample.Add(batch);
-        var counter = new VersionCounter(profile, 4, sample.Fit());
+        var counter = new VersionCounter(
+            profile,
+            4,
+            new DistanceDetector(profile.Distance!, sample.Rows.Reference, sample.Rows.HeldOut)
+        );
         counter.Add(
             WatchWorld.Call(0) with
             {

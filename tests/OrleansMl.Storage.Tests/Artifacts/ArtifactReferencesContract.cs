@@ -13,6 +13,38 @@ public abstract class ArtifactReferencesContract(
     private IArtifactReferences References => Get<IArtifactReferences>();
 
     [Fact]
+    public async Task Dataset_versions_keep_their_own_references_through_random_changes()
+    {
+        var random = new Random(1);
+        HashSet<(string Owner, ArtifactId File)> expected = [];
+        for (var step = 0; step < 200; step++)
+        {
+            var owner = $"dataset/a@{random.Next(7, 13)}";
+            ArtifactId[] files = [Id(random.Next(3)), Id(random.Next(3))];
+            var action = random.Next(5);
+            await (
+                action switch
+                {
+                    0 => References.ReleaseAsync(owner, Token),
+                    1 => References.RemoveAsync(owner, files, Token),
+                    _ => References.AddAsync(owner, files, Token),
+                }
+            );
+            if (action > 1)
+                expected.UnionWith(files.Select(file => (owner, file)));
+            else
+                expected.RemoveWhere(each =>
+                    each.Owner == owner && (action == 0 || files.Contains(each.File))
+                );
+
+            var stored = (await References.ReadAsync("dataset/", Token)).SelectMany(row =>
+                row.GetOwners().Select(each => $"{(each, row.Artifact)}")
+            );
+            Assert.Equal(expected.Select(each => $"{each}").Order(), stored.Order());
+        }
+    }
+
+    [Fact]
     public async Task What_one_of_two_owners_releases_stays_referenced()
     {
         await References.AddAsync("dataset/a@1", [Id(1), Id(2)], Token);

@@ -29,7 +29,7 @@ internal static class PretrainedInputs
             var earlier = start?.Input(input.Name)?.FindEncoder();
             var model =
                 shared.FirstOrDefault(name => config.FindEncoder(name)?.InputType() == input.Type)
-                ?? (earlier?.Type == input.Type ? earlier.Version : null);
+                ?? (earlier?.Type == input.Type ? FindVersion(config, earlier) : null);
             if (
                 earlier is not null
                 && config.FindEncoder(config.HasKey(path) ? input.Encoder.Model : model)
@@ -116,6 +116,14 @@ internal static class PretrainedInputs
             .Select(input =>
                 $"The input '{input.Name}' uses the frozen encoder {input.FindFrozenEncoder()!.Version}."
             );
+
+    // The encoder of a model from a bundle has another name than its plan records, but the same file.
+    private static string FindVersion(TrainingConfig config, FrozenEncoder earlier) =>
+        config.FindEncoder(earlier.Version)?.Encoder.Onnx.Hex != earlier.Hash
+        && config.Encoders.FirstOrDefault(file => file.Encoder.Onnx.Hex == earlier.Hash)
+            is { } renamed
+            ? $"{renamed.Encoder.Version}"
+            : earlier.Version;
 
     private static void CheckInput(
         TrainingConfig config,

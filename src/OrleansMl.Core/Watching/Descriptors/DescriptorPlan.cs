@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -27,6 +28,9 @@ public sealed record DescriptorPlan(
 
     /// <summary>Whether the input takes image files.</summary>
     public bool IsImage => Column.Kind is ColumnKind.ImageFile;
+
+    /// <summary>The <see cref="BundledReference"/> that holds the sample; null if it is drawn from the dataset.</summary>
+    public ArtifactId? Bundled { get; init; }
 
     /// <summary>Equal for plans that give the same percentiles.</summary>
     internal string Key => $"|{Dataset.Id}|{Dataset.CreatedAt:O}|{Split}|{Input}={Column.Name}";

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -22,6 +23,12 @@ public sealed record DistancePlan(
     /// <summary>The start of every message about a version that has no detector.</summary>
     public const string Unavailable =
         "Out-of-distribution rows are not detected, so alerts on outOfDistributionShare cannot fire";
+
+    /// <summary>The <see cref="BundledReference"/> that holds the sample; null if it is drawn from the dataset.</summary>
+    public ArtifactId? Bundled { get; init; }
+
+    /// <summary>Equal for plans that can be fitted on the same rows.</summary>
+    public string SampleKey => (this with { FalsePositiveRate = 0 }).Key;
 
     /// <summary>Equal for plans that give the same detector.</summary>
     public string Key =>

@@ -70,6 +70,9 @@ public sealed class DistanceSample
     /// <summary>The shards to read, in order, spread over the dataset.</summary>
     public IReadOnlyList<DatasetShard> Shards { get; }
 
+    /// <summary>The rows sampled so far.</summary>
+    public DistanceRows Rows => new(_reference, _heldOut);
+
     /// <summary>The columns to read.</summary>
     public IReadOnlyList<DatasetColumn> Columns => _inputs.Columns;
 
@@ -101,9 +104,6 @@ public sealed class DistanceSample
                 kept.Add(read.Tensors);
         }
     }
-
-    /// <summary>Fits the detector on the rows sampled so far.</summary>
-    public DistanceDetector Fit() => new(_plan, _reference, _heldOut);
 
     private long RowsWhere(Func<string, bool> isWanted) =>
         _plan.Dataset.Statistics.Where(split => isWanted(split.Split)).Sum(split => split.Rows);

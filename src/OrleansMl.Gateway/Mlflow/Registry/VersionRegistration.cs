@@ -242,6 +242,11 @@ internal sealed class VersionRegistration(MlflowCall call)
                 Run = null,
                 Attempt = null,
                 Parent = null,
+                // A bundle's drift reference describes training data, which a share does not include.
+                Bundle =
+                    Projects.OwnerOf(model) == Projects.OwnerOf(original.Id.Name)
+                        ? original.Lineage.Bundle
+                        : null,
                 // A version pins its dataset, which a project may only do with datasets that it can read.
                 Dataset =
                     original.Lineage.Dataset is { } dataset

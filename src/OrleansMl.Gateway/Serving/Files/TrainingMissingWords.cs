@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Services.Scoring;
 
@@ -14,7 +15,8 @@ namespace OrleansMl.Gateway.Serving.Files;
 internal sealed class TrainingMissingWords(
     IModelSource models,
     IGrainFactory grains,
-    TimeProvider time
+    TimeProvider time,
+    ILocalArtifacts? artifacts = null
 )
 {
     private const int MaxCached = 256;
@@ -39,7 +41,12 @@ internal sealed class TrainingMissingWords(
                 .WaitAsync(Timeout, time, cancellationToken);
         }
         catch (Exception error)
-            when (error is TimeoutException or UnavailableException or OrleansException)
+            when (error
+                    is TimeoutException
+                        or UnavailableException
+                        or OrleansException
+                        or ArtifactNotFoundException
+            )
         {
             return new TrainingImport(
                 null,
@@ -61,7 +68,13 @@ internal sealed class TrainingMissingWords(
         CancellationToken cancellationToken
     )
     {
-        var dataset = await TrainingDatasets.FindAsync(models, grains, version, cancellationToken);
+        var dataset = await TrainingDatasets.FindAsync(
+            models,
+            grains,
+            artifacts,
+            version,
+            cancellationToken
+        );
         var options = dataset?.Form is { } form
             ? new TableOptions { Missing = form.Missing, KeepWords = form.KeepWords }
             : null;

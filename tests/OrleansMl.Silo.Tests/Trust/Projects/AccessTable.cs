@@ -167,6 +167,7 @@ internal static class AccessTable
         IManualLabelsGrain.GetProgressAsync
         IManualLabelsGrain.GetAgreementAsync
         GET /api/v1/models/{model}/serving
+        GET /api/v1/models/{model}/versions/{reference}/bundle
         IModelServingGrain.GetAsync
         GET /api/v1/models/{model}/traffic
         GET /api/v1/models/{model}/traffic/comparison
@@ -297,6 +298,7 @@ internal static class AccessTable
         ILabelingGrain.DeleteAsync
         POST /api/v1/models/{model}/import
         POST /api/v1/models/{model}/import/check
+        POST /api/v1/models/{model}/bundle
         PUT /api/v1/models/{model}/aliases/{alias}
         DELETE /api/v1/models/{model}/aliases/{alias}
         IModelGrain.MoveAliasAsync

@@ -1,0 +1,273 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Reports;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Serving;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Trust;
+using OrleansMl.Services.Bundles;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Projects;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Gateway.Bundles;
+
+/// <summary>
+/// One request's import of a bundle. Everything is checked first, and the exported version is registered after its dependencies. If a
+/// silo fails in between, repeating the request with its command ID completes the import.
+/// </summary>
+internal sealed class BundleImport(
+    IInferenceEngine engine,
+    IArtifactStore store,
+    ProjectStorage quota,
+    BundledFeatures features,
+    ModelRoutes routes,
+    UnpackedBundle bundle,
+    HttpContext context
+)
+{
+    private const string PolicyApplied = "The serving policy was imported with the model.";
+
+    private readonly Dictionary<ModelVersionId, ModelVersionId> _imported = [];
+    private readonly HashSet<string> _newModels = [];
+
+    private CancellationToken Aborted => context.RequestAborted;
+
+    public async Task<ModelVersionSnapshot> RunAsync(string model, string commandId)
+    {
+        await Task.Factory.StartNew(
+            () => BundleCheck.Run(bundle, engine),
+            Aborted,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+
+        List<BundleEntry> entries = [];
+        foreach (var entry in bundle.Manifest.Versions)
+        {
+            await RequireTargetAsync(NameOf(entry), entry);
+            entries.Add(await features.ConnectAsync(entry, NameOf(entry), Aborted));
+        }
+
+        foreach (var path in bundle.Paths.Values)
+        {
+            await using var file = File.OpenRead(path);
+            await store.PutAsync(file, Aborted);
+        }
+
+        // Each version is admitted again when it is registered. This check keeps a bundle that is too large from being imported in part.
+        await quota.AdmitVersionAsync(
+            model,
+            [.. bundle.Paths.Keys],
+            () => Task.CompletedTask,
+            Aborted
+        );
+
+        List<string> notes = [];
+        foreach (var dependency in entries[..^1])
+        {
+            var id = dependency.Version.Id;
+            _imported[id] = (
+                await RegisterAsync(
+                    NameOf(dependency),
+                    dependency,
+                    Derivations.HashOf(commandId, $"{id}")
+                )
+            ).Id;
+            notes.AddRange([$"{id} was imported as {_imported[id]}.", .. dependency.Notes]);
+        }
+
+        return await RegisterAsync(
+            model,
+            entries[^1] with
+            {
+                Notes = [.. notes, .. entries[^1].Notes],
+            },
+            commandId
+        );
+
+        string NameOf(BundleEntry entry) =>
+            entry.Suffix.Length == 0 ? model : $"{model}-{entry.Suffix}";
+    }
+
+    private async Task RequireTargetAsync(string name, BundleEntry entry)
+    {
+        if (!ResourceName.IsValid(name))
+            throw new InvalidInputException(
+                $"The bundle's version {entry.Version.Id} would be imported as '{name}', which is not a valid name of at most {ResourceName.MaxLength} characters. Choose a shorter model name."
+            );
+        Caller.Require(context, ResourceKind.Model, name);
+        Caller.RequireModel(context, name);
+
+        var grain = context.Grain<IModelGrain>(name);
+        if (await grain.GetAsync(Aborted) is not { } existing)
+        {
+            _newModels.Add(name);
+            return;
+        }
+
+        if (existing.IsPipeline != (entry.Version.Pipeline is not null))
+            throw new ConflictException(
+                $"'{name}' is a {(existing.IsPipeline ? "pipeline" : "model")}, but the bundle's {entry.Version.Id} is not. Choose another name."
+            );
+
+        // A new version could take over the requests of a model that the caller did not name.
+        if (
+            entry.Suffix.Length > 0
+            && await grain.GetVersionAsync(existing.LatestVersion, Aborted)
+                is not { Lineage.Bundle: not null }
+        )
+            throw new ConflictException(
+                $"The bundle's version {entry.Version.Id} would be imported as '{name}', but an unrelated model has that name. Choose another name."
+            );
+    }
+
+    // From here on, the import continues even if the caller disconnects.
+    private async Task<ModelVersionSnapshot> RegisterAsync(
+        string name,
+        BundleEntry entry,
+        string commandId
+    )
+    {
+        var source = entry.Version;
+        var policy = entry.Policy is null ? null : PortablePolicy.Of(entry.Policy);
+        List<string> notes = [.. entry.Notes];
+        if (policy is not null)
+            notes.Add(
+                _newModels.Contains(name)
+                    ? PolicyApplied
+                    : $"'{name}' already existed, so it keeps its own serving policy, including its alert rules."
+            );
+
+        var pipeline = source.Pipeline is { } text
+            ? PipelineModels.Replace(text, step => _imported[ModelVersionId.Parse($"{step}")])
+            : null;
+        var registration = new ModelRegistration
+        {
+            CommandId = commandId,
+            Onnx = pipeline is null
+                ? source.Onnx
+                : await StoreAsync(Encoding.UTF8.GetBytes(pipeline)),
+            Weights = source.Weights,
+            Golden = source.Golden,
+            Signature = source.Signature,
+            Lineage = LineageOf(source),
+            Evaluations = source.Evaluations,
+            Warnings = source.Warnings,
+            Unbatched = source.Unbatched,
+            Pipeline = pipeline,
+            Notes = [.. source.Notes, .. notes.Select(note => BundleEntry.NotePrefix + note)],
+            RegisteredBy = Caller.Name(context),
+        };
+        var version = await context
+            .Grain<IModelGrain>(name)
+            .RegisterVersionAsync(registration, CancellationToken.None);
+
+        // The stored note decides, because the model is no longer new when an interrupted import is repeated.
+        if (policy is not null && version.Notes.Contains(BundleEntry.NotePrefix + PolicyApplied))
+            await context
+                .Grain<IModelServingGrain>(name)
+                .SetAsync(
+                    new ServingPolicyChange
+                    {
+                        CommandId = commandId,
+                        Policy = policy,
+                        By = registration.RegisteredBy,
+                    },
+                    CancellationToken.None
+                );
+        foreach (var report in entry.Reports)
+            await StoreReportAsync(report, version.Id);
+
+        routes.Invalidate(name);
+        return version;
+    }
+
+    // Datasets, runs and versions of the same names in this cluster are unrelated, so no link to them is kept.
+    private ModelLineage LineageOf(ModelVersionSnapshot source)
+    {
+        var lineage = source.Lineage;
+        var origin = lineage.Bundle!;
+        return new ModelLineage
+        {
+            Bundle = origin,
+            Source =
+                $"a bundle of {origin.Version}{(origin.Dataset is { } dataset ? $", trained on {dataset}" : "")}{(origin.Run is { } run ? $" by run {run}" : "")}",
+            Config = lineage.Config,
+            DataDecides = lineage.DataDecides,
+            UsesRevisedDefaults = lineage.UsesRevisedDefaults,
+            Original = lineage.Original,
+            Privacy = lineage.Privacy,
+            Encoders = lineage.Encoders?.Select(encoder => _imported[encoder]).ToArray(),
+            QuantizedFrom =
+                lineage.QuantizedFrom is { } original
+                && _imported.TryGetValue(original, out var local)
+                    ? local
+                    : null,
+            Data = lineage.Data is { } data
+                ? data with
+                {
+                    Source = null,
+                    Inputs = [.. data.Inputs.Select(WithLocalFeature)],
+                }
+                : null,
+        };
+
+        InputSource WithLocalFeature(InputSource input) =>
+            input with
+            {
+                Feature = source
+                    .Signature.Inputs.FirstOrDefault(tensor => tensor.Name == input.Input)
+                    ?.Feature,
+            };
+    }
+
+    private async Task StoreReportAsync(ReportSummary summary, ModelVersionId version)
+    {
+        var report = BundleArchive.ReadJson<ModelReport>(
+            bundle.Paths[summary.Artifact],
+            "a report"
+        );
+        if (!summary.IsFromBundle)
+            report = report with
+            {
+                Notes =
+                [
+                    .. report.Notes,
+                    $"This report was computed for {report.Model} before its export. Its dataset names refer to the original cluster.",
+                ],
+            };
+
+        var json = JsonSerializer.SerializeToUtf8Bytes(
+            report with
+            {
+                Model = version,
+            },
+            ContractsJson.Options
+        );
+        summary = summary with
+        {
+            Model = version,
+            Artifact = await StoreAsync(json),
+            Dataset = null,
+            TrainingDataset = null,
+            IsFromBundle = true,
+        };
+        await context
+            .Grain<IModelReportGrain>($"{version}")
+            .StoreAsync(summary, replace: true, CancellationToken.None);
+    }
+
+    private async Task<ArtifactId> StoreAsync(byte[] bytes)
+    {
+        using var content = new MemoryStream(bytes);
+        return (await store.PutAsync(content, CancellationToken.None)).Id;
+    }
+}
