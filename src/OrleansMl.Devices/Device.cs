@@ -68,7 +68,8 @@ public sealed class Device : IDisposable
         ArgumentNullException.ThrowIfNull(urls);
         ArgumentException.ThrowIfNullOrEmpty(job);
         _options = options ?? new DeviceOptions();
-        _options.Validate();
+        if (_options.FindError() is { } error)
+            throw new ArgumentOutOfRangeException(nameof(options), error);
 
         _store = new FileDeviceStore(folder);
         (_job, _folder) = (job, Path.GetFullPath(folder));

@@ -19,7 +19,7 @@ public sealed record DeviceOptions
     /// </summary>
     public Func<bool>? MayTrain { get; init; }
 
-    /// <summary>The memory available for training. The device declines a job whose estimate is higher. By default, there is no limit.</summary>
+    /// <summary>The memory available for training. The device declines a job whose estimate is higher, and uses the rest to cache a frozen encoder's outputs. By default, there is no limit, and the cache takes 64 MiB.</summary>
     public long? MemoryBytes { get; init; }
 
     /// <summary>The operators of a reduced ONNX Runtime build. The device declines a job that needs others. By default, all are available.</summary>
@@ -46,21 +46,13 @@ public sealed record DeviceOptions
     /// <summary>The clock for timeouts and for the waits between check-ins.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
-    internal void Validate()
-    {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Threads);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(Threads, 256);
-        if (MemoryBytes is { } memoryBytes)
-            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(memoryBytes);
-        if (LongPollTimeout is { } longPollTimeout)
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(longPollTimeout, TimeSpan.Zero);
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(
-                longPollTimeout,
-                TimeSpan.FromMinutes(1)
-            );
-        }
-    }
+    /// <summary>Returns a message about a setting that is out of range, or null.</summary>
+    internal string? FindError() =>
+        Threads is < 1 or > 256 ? $"{nameof(Threads)} must be 1 to 256, got {Threads}."
+        : MemoryBytes < 1 ? $"{nameof(MemoryBytes)} must be positive, got {MemoryBytes}."
+        : LongPollTimeout?.TotalSeconds is < 0 or > 60
+            ? $"{nameof(LongPollTimeout)} must be 0 to 60 s, got {LongPollTimeout}."
+        : null;
 
     /// <summary>Returns why these limits rule out a job's graph, or null if they do not.</summary>
     internal string? FindLack(DeviceGraph graph)

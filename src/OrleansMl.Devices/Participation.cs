@@ -1,6 +1,5 @@
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Devices.Files;
 using OrleansMl.Devices.Graphs;
@@ -95,15 +94,6 @@ internal sealed class Participation(
             var example = examples[i];
             foreach (var column in model.Columns)
                 column.Encode(example, i);
-        }
-
-        // A misspelled name would otherwise train on missing values.
-        foreach (var input in model.Manifest.Inputs.Where(input => input.Optional))
-        {
-            if (!Enumerable.Range(0, examples.Count).Any(i => examples[i].ContainsKey(input.Name)))
-                throw new InvalidInputException(
-                    $"No example has the column '{input.Name}'. Example 0 has: {string.Join(", ", examples[0].Keys)}. If the value is always missing, set it to null."
-                );
         }
     }
 

@@ -46,7 +46,12 @@ internal abstract class Column(string name, string tensor, string datatype)
         if (example is null)
             throw new InvalidInputException($"Example {index} is null.");
 
-        var isPresent = example.TryGetValue(name, out var value);
+        // Even an optional column needs its key, or a misspelled name would train on missing values.
+        if (!example.TryGetValue(name, out var value))
+            throw new InvalidInputException(
+                $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}. Use null for a missing value."
+            );
+
         try
         {
             return value as Cell ?? Encode(RawValue.Unwrap(value));
@@ -54,9 +59,7 @@ internal abstract class Column(string name, string tensor, string datatype)
         catch (InvalidInputException error)
         {
             throw new InvalidInputException(
-                isPresent
-                    ? $"Example {index}, column '{name}': {error.Message}"
-                    : $"Example {index} has no column '{name}'. Its columns are: {string.Join(", ", example.Keys)}.",
+                $"Example {index}, column '{name}': {error.Message}",
                 error
             );
         }

@@ -48,10 +48,7 @@ internal static class Elements
             TensorElementType.Int32 => Pack(items, ToInteger<int>),
             TensorElementType.Int64 => Pack(
                 items,
-                item =>
-                    item is null && isOptional
-                        ? long.MinValue
-                        : RawValue.ToMicroseconds(item) ?? ToInteger<long>(item)
+                item => item is null && isOptional ? long.MinValue : ToInteger<long>(item)
             ),
             TensorElementType.UInt8 => Pack(items, ToInteger<byte>),
             _ => Pack(items, ToBoolean),

@@ -17,6 +17,13 @@ internal sealed class TensorColumn(DeviceInput input)
     {
         if (value is null && !input.Optional)
             throw RawValue.Mismatch("a value", value);
+        if (value is not null && input.Date)
+            value =
+                RawValue.ToMicroseconds(value)
+                ?? throw RawValue.Mismatch(
+                    "a date, or an ISO 8601 string such as 2025-01-31",
+                    value
+                );
 
         var (items, given) = RawValue.Flatten(value ?? new object?[Size]);
         var shape =

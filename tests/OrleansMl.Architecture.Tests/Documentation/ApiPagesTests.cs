@@ -8,7 +8,7 @@ public sealed class ApiPagesTests
     [Fact]
     public void The_api_reference_is_what_the_code_says()
     {
-        var pages = ApiPages.Write("OrleansMl.Contracts", "OrleansMl.Client");
+        var pages = ApiPages.Write("OrleansMl.Contracts", "OrleansMl.Client", "OrleansMl.Devices");
         foreach (var (name, text) in pages)
             CommittedPage.AssertIs(text, [.. Folder, name]);
         var folder = Path.Combine([SourceTree.Root, .. Folder]);

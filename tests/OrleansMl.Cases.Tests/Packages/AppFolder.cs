@@ -51,6 +51,8 @@ internal sealed partial class AppFolder : IDisposable
             Assert.Contains(printed, program, StringComparison.Ordinal);
             program = program.Replace(printed, here, StringComparison.Ordinal);
         }
+        // Devices run under the restrictions of native AOT, whose compiler is too slow for a test.
+        var mayReflect = packages.Contains("OrleansMl.Devices") ? "false" : "true";
         Directory.CreateDirectory(Path.Combine(_folder, app));
         File.WriteAllText(Path.Combine(_folder, app, "Program.cs"), program);
         File.WriteAllText(
@@ -62,6 +64,8 @@ internal sealed partial class AppFolder : IDisposable
                 <TargetFramework>net10.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
+                <JsonSerializerIsReflectionEnabledByDefault>{mayReflect}</JsonSerializerIsReflectionEnabledByDefault>
+                <DynamicCodeSupport>{mayReflect}</DynamicCodeSupport>
                 <OutputPath>out</OutputPath>
                 <AppendTargetFrameworkToOutputPath>false</AppendTargetFrameworkToOutputPath>
               </PropertyGroup>
@@ -122,10 +126,10 @@ internal sealed partial class AppFolder : IDisposable
 
     /// <summary>Runs an app in a folder of its own.</summary>
     /// <returns>What it wrote.</returns>
-    public Task<string> RunAsync(string app, string place = "home") =>
+    public Task<string> RunAsync(string app, string place = "home", params string[] arguments) =>
         DotnetAsync(
             Directory.CreateDirectory(Path.Combine(_folder, app, place)).FullName,
-            Path.Combine(OutputOf(app), $"{app}.dll")
+            [Path.Combine(OutputOf(app), $"{app}.dll"), .. arguments]
         );
 
     /// <inheritdoc/>

@@ -1,9 +1,11 @@
+using OrleansMl.Cases.Tests.Documentation;
+
 namespace OrleansMl.Cases.Tests.Packages;
 
 /// <summary>Whoever installs a package and copies its page's program has an app that works.</summary>
 public sealed class PackagedAppsTests(CasesSilo silo)
 {
-    private const int Devices = 2;
+    private const int Devices = 3;
 
     [Fact]
     public async Task Programs_of_the_pages_work_from_the_packages_alone()
@@ -11,25 +13,44 @@ public sealed class PackagedAppsTests(CasesSilo silo)
         using var apps = new AppFolder();
         var address = ("http://127.0.0.1:8080", silo.Address.GetLeftPart(UriPartial.Authority));
         apps.Write("http", "src/OrleansMl.Client/README.md", ["OrleansMl.Client"], address);
-        apps.Write(
-            "device",
-            "docs/guides/federated/dotnet-device.md",
-            ["OrleansMl.Devices"],
-            address
-        );
+        apps.Write("device", "docs/guides/federated/dotnet-device.md", ["OrleansMl.Devices"]);
         Assert.Equal(
             AppFolder.ProgramOf("docs/guides/federated/dotnet-device.md"),
+            AppFolder.ProgramOf("src/OrleansMl.Devices/README.md")
+        );
+        Assert.Equal(
+            await File.ReadAllTextAsync(
+                Path.Combine(DocumentedWorld.Root(), "examples/federated-dotnet/Program.cs"),
+                TestContext.Current.CancellationToken
+            ),
             AppFolder.ProgramOf("src/OrleansMl.Devices/README.md")
         );
         await Task.WhenAll(apps.BuildAsync(), TrainAsync());
 
         Assert.Matches(@"^(true|false): 0\.\d\d\n$", await apps.RunAsync("http"));
         await BeginJobAsync();
+        var examples = silo.Scratch("spots.json");
+        await File.WriteAllTextAsync(
+            examples,
+            """[{"x": 0.5, "y": 1, "side": "up"}, {"x": 0.1, "y": 4, "side": "down"}]""",
+            TestContext.Current.CancellationToken
+        );
         Assert.All(
             await Task.WhenAll(
-                Enumerable.Range(0, Devices).Select(i => apps.RunAsync("device", $"phone-{i}"))
+                Enumerable
+                    .Range(0, Devices)
+                    .Select(i =>
+                        apps.RunAsync(
+                            "device",
+                            $"phone-{i}",
+                            $"{silo.Address}",
+                            "spots",
+                            examples,
+                            "device"
+                        )
+                    )
             ),
-            said => Assert.Equal("round 1: the update counts\n", said)
+            said => Assert.Matches(@"(?s)round 1: accepted\n.*\n\{.+\}\n$", said)
         );
 
         // An app on HTTP carries neither compilers, nor Orleans, nor native files.

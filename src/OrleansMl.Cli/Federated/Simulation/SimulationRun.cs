@@ -49,7 +49,8 @@ internal sealed class SimulationRun(
     private async Task<int> RunAsync(FederatedJobSnapshot job)
     {
         var name = job.Spec.Name;
-        FlText.Notes(session, job);
+        // The follower prints the notes from the preparation.
+        FlText.Notes(session, job with { Notes = null });
         if (job.Phase >= FederatedJobPhase.Succeeded)
             return await ShowEndedAsync(name);
 
