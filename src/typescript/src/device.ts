@@ -1,4 +1,4 @@
-import { type Checkpoint, cancellationCheckpoint, Mutex, sleep } from "./common/async.js";
+import { type Checkpoint, cancellationCheckpoint, Mutex } from "./common/async.js";
 import { ClusterError, DeclinedError, OfflineError, PausedError } from "./common/errors.js";
 import { Dataset } from "./model/dataset.js";
 import { countExamples, type Examples, type Prediction } from "./model/examples.js";
@@ -12,6 +12,7 @@ import { Transport } from "./protocol/transport.js";
 import { Delivery } from "./rounds/delivery.js";
 import { LocalRound } from "./rounds/local-round.js";
 import { ModelCache } from "./rounds/model-cache.js";
+import { Pacing } from "./rounds/pacing.js";
 import { PendingRound } from "./rounds/pending-round.js";
 
 const RETRY_SECONDS = 30;
@@ -26,12 +27,13 @@ export class Device {
     private readonly transport: Transport;
     private readonly models: ModelCache;
     private readonly mutex = new Mutex();
-    private offlineAttempts = 0;
+    private readonly pacing: Pacing;
 
     constructor(private readonly options: DeviceOptions) {
         validateOptions(options);
         this.transport = new Transport([options.url].flat(), options.fetch);
         this.models = new ModelCache(options);
+        this.pacing = new Pacing(options.store, options.job);
     }
 
     /** Registers the device and returns its number. Optional: the other calls enrol when they need to. */
@@ -59,7 +61,7 @@ export class Device {
             const outcome = await this.attempt(LONG_POLL_SECONDS, signal);
             onOutcome?.(outcome);
             if (outcome.ended) return;
-            await this.waitUnlessEnded(outcome.retryAfter, signal);
+            await this.pacing.wait(outcome.retryAfter, () => this.peek(signal), signal);
         }
     }
 
@@ -99,17 +101,9 @@ export class Device {
         const checkpoint = this.trainingCheckpoint(signal);
         try {
             await checkpoint();
-            const outcome = await this.connect(signal, checkpoint, (connection) =>
-                this.participate(connection, waitSeconds),
-            );
-            this.offlineAttempts = 0;
-            return outcome;
+            return await this.connect(signal, checkpoint, (connection) => this.participate(connection, waitSeconds));
         } catch (error) {
-            if (error instanceof OfflineError) {
-                // Starts short, because the steps of secure aggregation do not wait long.
-                const backoff = Math.min(RETRY_SECONDS, 1.5 ** this.offlineAttempts++) * (0.5 + Math.random() / 2);
-                return notAccepted(error.message, error.retryAfter ?? backoff);
-            }
+            if (error instanceof OfflineError) return notAccepted(error.message, this.pacing.backOff(error.retryAfter));
             if (error instanceof PausedError) return notAccepted(error.message, PAUSE_SECONDS);
             if (error instanceof DeclinedError) return notAccepted(error.message);
             if (error instanceof ClusterError && [403, 409, 413, 422].includes(error.status))
@@ -147,6 +141,7 @@ export class Device {
         await new Dataset(model, this.examples, true, connection.checkpoint).validate();
 
         const response = await connection.checkIn(waitSeconds);
+        await this.pacing.recordCheckIn(current, response);
         if (typeof response.task === "string") return this.deliver(connection, await this.train(connection, response));
 
         current = await connection.currentModel();
@@ -207,21 +202,11 @@ export class Device {
         await this.options.store.write(stateEntry, weights.state.toBytes());
     }
 
-    /** The cluster may ask for hours of waiting, so the device looks for the job's end at growing intervals. */
-    private async waitUnlessEnded(seconds: number, signal?: AbortSignal): Promise<void> {
-        let remaining = seconds;
-        for (let interval = PAUSE_SECONDS; remaining > interval && this.offlineAttempts === 0; interval *= 2) {
-            await sleep(interval, signal);
-            remaining -= interval;
-
-            const hasEnded = this.connect(signal, this.trainingCheckpoint(signal), async (connection) => {
-                await connection.checkpoint();
-                return (await connection.currentModel()).ended;
-            });
-            // The next attempt reports a failure that persists.
-            if (await hasEnded.catch(() => false)) return;
-        }
-        await sleep(remaining, signal);
+    private peek(signal?: AbortSignal): Promise<CurrentModel> {
+        return this.connect(signal, this.trainingCheckpoint(signal), async (connection) => {
+            await connection.checkpoint();
+            return connection.currentModel();
+        });
     }
 
     private trainingCheckpoint(signal?: AbortSignal): Checkpoint {

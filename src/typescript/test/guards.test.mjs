@@ -6,9 +6,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { int64Bytes } from "../dist/common/bytes.js";
 import { Safetensors } from "../dist/common/safetensors.js";
+import { MemoryStore } from "../dist/index.js";
 import { readTensor } from "../dist/model/examples.js";
 import { createTensor, stack } from "../dist/model/tensors.js";
 import { FolderStore } from "../dist/node.js";
+import { Pacing } from "../dist/rounds/pacing.js";
 import { writeRows } from "../dist/secure/packets.js";
 import { SecureClient } from "../dist/secure/secure-client.js";
 import { DiscreteGaussian } from "../dist/updates/privacy.js";
@@ -73,6 +75,19 @@ test("rows of unequal lengths are padded if they have a mask, and batched separa
         stack(rows()).map((batch) => batch.positions),
         [[0, 2], [1]],
     );
+});
+
+test("a restarted device stops waiting when its round has finished", async (context) => {
+    const store = new MemoryStore();
+    await new Pacing(store, "job").recordCheckIn({ round: 0 }, { task: "task", round: 1 });
+    const restarted = new Pacing(store, "job");
+    await restarted.recordCheckIn({ round: 0 }, { task: null });
+    context.mock.method(globalThis, "setTimeout", (wake) => queueMicrotask(wake));
+    let polls = 0;
+
+    await restarted.wait(600, async () => ({ round: polls++ }));
+
+    assert.equal(polls, 2);
 });
 
 test("a folder has one user at a time", async (context) => {

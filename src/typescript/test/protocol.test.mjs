@@ -86,7 +86,7 @@ function assertMasked(actual, expected, tolerance) {
 
 suite("with a silo", { concurrency: true }, () => {
     test("FedProx equals the reference in every encoding, and survives kills", async (context) => {
-        const job = await Job.submit(context, 1, { strategy: { type: "fedprox", mu: 0.4 } });
+        const job = await Job.submit(context, 1, { strategy: { type: "fedprox", proximal: 0.4 } });
         const sparse = ["random_mask", "top_k", "top_k"].map((encoding) => ({ encoding, share: 0.25 }));
         const rounds = [{}, { encoding: "int8" }, { encoding: "int4" }, ...sparse].map((update) => ({ update }));
         const store = new MemoryStore();
