@@ -163,14 +163,7 @@ public static class PackagePlanner
             )
             .ToList();
 
-        var adapters = ServedTensors.Adapters(model) is [var first, ..] all
-            ? $", with adapters of rank {first.Rank} on {Plurals.Count(all.Count, "matrix", "matrices")}"
-            : "";
-        List<string> notes =
-        [
-            $"Devices train {Plurals.Count(trained.Sum(tensor => tensor.Elements), "parameter")}{adapters}.",
-            .. training.Notes,
-        ];
+        List<string> notes = [Describe(model, trained), .. training.Notes];
         var isFrozen = tuning.FreezeStatistics == true;
         if (isFrozen && statistics.Count > 0)
             notes.Add(
@@ -189,6 +182,22 @@ public static class PackagePlanner
             isFrozen && !isPlain ? [] : statistics,
             !isFrozen && statistics.Count > 0
         );
+    }
+
+    private static string Describe(ModelPlan model, List<ParameterSpec> trained)
+    {
+        var names = ServedTensors.Names(model);
+        var inGraph = trained.Select(tensor => names[tensor.Name]).ToHashSet();
+        var adapters = ServedTensors
+            .Adapters(model)
+            .Where(adapter => inGraph.Contains(adapter.Up().Name))
+            .ToList();
+
+        var count =
+            $"Devices train {Plurals.Count(trained.Sum(tensor => tensor.Elements), "parameter")}";
+        return adapters is [var first, ..]
+            ? $"{count}, with adapters of rank {first.Rank} on {Plurals.Count(adapters.Count, "matrix", "matrices")}."
+            : $"{count}.";
     }
 
     private static void CheckGraphs(PackagePlan plan)

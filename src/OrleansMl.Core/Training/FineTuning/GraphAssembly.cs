@@ -80,10 +80,25 @@ public sealed record GraphAssembly(OnnxModel Model, IReadOnlyList<string> Readou
             var up = writer.Node("Mul", [adapter.Up().Name, writer.Floats([], adapter.Scale)]);
             var correction = writer.Node(
                 "MatMul",
-                [writer.Node("MatMul", [input, adapter.Down().Name]), up]
+                [
+                    writer.Node("MatMul", [input, LikeMatrix(adapter, adapter.Down().Name)]),
+                    LikeMatrix(adapter, up),
+                ]
             );
             writer.Node("Add", [frozen, correction], output: output);
         }
+
+        // A graph in double precision reads its FP32 parameters through a cast.
+        string LikeMatrix(LoraAdapter adapter, string factor) =>
+            index
+                .UsesOf(adapter.Matrix.Name)
+                .Any(use => use.Node.Integer("to") == (long)TensorProto.Types.DataType.Double)
+                ? writer.Node(
+                    "Cast",
+                    [factor],
+                    [GraphWriter.Integer("to", (long)TensorProto.Types.DataType.Double)]
+                )
+                : factor;
     }
 
     // Only operators that have kept their form since opset 7 are used.
