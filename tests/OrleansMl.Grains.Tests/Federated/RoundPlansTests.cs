@@ -1,4 +1,7 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated;
 using OrleansMl.Grains.Federated.Jobs;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Starting;
@@ -32,6 +35,31 @@ public sealed class RoundPlansTests
             },
             Secure = new SecureSpec { Adversaries = 0.05 },
         };
+
+        var round = Plan(spec, sampled);
+
+        Assert.Equal(1.1, round.Plan.Privacy!.Noise * Math.Sqrt(honest), 1e-12);
+    }
+
+    [Fact]
+    public void A_job_that_was_read_from_storage_does_not_limit_its_steps_to_one_epoch()
+    {
+        var spec = JobWorld.Spec("phones") with
+        {
+            Work = new() { Epochs = null, Steps = 50 },
+        };
+        var stored = JsonSerializer.SerializeToElement(spec, ContractsJson.Options);
+
+        var work = Plan(
+            stored.Deserialize<FederatedSpec>(ContractsJson.Options)!,
+            sampled: 10
+        ).Plan.Work!;
+
+        Assert.Equal((null, 50), (work.Epochs, work.Steps));
+    }
+
+    private static RoundPlan Plan(FederatedSpec spec, int sampled)
+    {
         var weights = ScriptedWork.Artifact("first weights");
         var state = new FederatedJobState
         {
@@ -50,8 +78,6 @@ public sealed class RoundPlansTests
         long[] members = [.. Enumerable.Range(1, sampled).Select(i => (long)i)];
         var cohort = new Cohort(null, members, 10 * sampled);
 
-        var round = RoundPlans.Make(state, 1, seed: 7, cohort, leaves: 1, DateTimeOffset.UnixEpoch);
-
-        Assert.Equal(1.1, round.Plan.Privacy!.Noise * Math.Sqrt(honest), 1e-12);
+        return RoundPlans.Make(state, 1, seed: 7, cohort, leaves: 1, DateTimeOffset.UnixEpoch);
     }
 }

@@ -113,7 +113,8 @@ internal static class RoundPlans
             Model = state.Start!.Describe(work),
             Work = new DeviceWork
             {
-                Epochs = work.Epochs,
+                // Stored state omits nulls, so a job that was read back has the default of one epoch beside its steps.
+                Epochs = work.Steps is null ? work.Epochs : null,
                 Steps = work.Steps,
                 Batch = work.Batch,
                 LearningRate = work.LearningRate * Math.Pow(work.Decay, round - 1),

@@ -51,11 +51,11 @@ class GraphTraining:
     def _batches(self, work: Json) -> Iterator[Array]:
         random, count = np.random.default_rng(work.get("seed", 0) % 2**64), len(self.examples)
         for _ in range(work.get("steps") or work["epochs"]):
-            yield from _split(random.permutation(count), work["batch"] or count)
+            yield from self._split(random.permutation(count), work["batch"] or count)
 
     def _mean(self, graph: str, task: LocalTask, weights: Tensors, indices: Array) -> Tensors:
         mean: Tensors = {}
-        for rows in _split(indices, task.work["batch"] or _FULL_BATCH_PART):
+        for rows in self._split(indices, task.work["batch"] or _FULL_BATCH_PART):
             for part, outputs in self.graphs.run(graph, weights, self.examples, rows, task.interruption):
                 if len(part) == len(indices):
                     return outputs
@@ -63,6 +63,7 @@ class GraphTraining:
                     mean[name] = mean.get(name, 0) + values * (len(part) / len(indices))
         return mean
 
-
-def _split(indices: Array, size: int) -> list[Array]:
-    return np.split(indices, range(size, len(indices), size))
+    def _split(self, indices: Array, size: int) -> list[Array]:
+        """Batch normalization has no variance for a single row, so such a remainder joins the last batch."""
+        end = len(indices) - bool(self.graphs.manifest.get("statistics"))
+        return np.split(indices, range(size, end, size))
