@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using OrleansMl.Cli.Code;
 using OrleansMl.Cli.Datasets;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Erasure;
 using OrleansMl.Cli.Events;
 using OrleansMl.Cli.Experiments;
@@ -141,6 +142,14 @@ internal sealed class OmlProgram(CliEnvironment environment)
                     new("storage", StorageCommand.Build),
                     new("doctor", DoctorCommand.Build),
                     new("upgrade", UpgradeCommand.Build),
+                ]
+            ),
+            new(
+                "Deletion",
+                [
+                    new("rm", RemoveCommand.Build),
+                    new("trash", TrashCommand.Build),
+                    new("retention", RetentionCommand.Build),
                 ]
             ),
             new(

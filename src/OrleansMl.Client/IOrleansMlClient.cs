@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Deletion;
 using OrleansMl.Client.Erasure;
 using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
@@ -77,6 +78,10 @@ public interface IOrleansMlClient
 
     /// <inheritdoc cref="OrleansMlClient.Flows"/>
     IFlowsClient Flows { get; }
+
+    /// <inheritdoc cref="OrleansMlClient.Deletion"/>
+    IDeletionClient Deletion =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(Deletion)}.");
 
     /// <inheritdoc cref="OrleansMlClient.Schedules"/>
     ISchedulesClient Schedules { get; }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using OrleansMl.Client.Code;
 using OrleansMl.Client.Datasets;
+using OrleansMl.Client.Deletion;
 using OrleansMl.Client.Erasure;
 using OrleansMl.Client.Experiments;
 using OrleansMl.Client.Features;
@@ -76,6 +77,7 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
         Jobs = new JobsClient(_transport);
         Schedules = new SchedulesClient(_transport);
         Flows = new FlowsClient(_transport);
+        Deletion = new DeletionClient(_transport);
         Work = new WorkClient(_transport);
         Erasures = new ErasuresClient(_transport);
         Code = new CodeClient(_transport);
@@ -133,6 +135,9 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
 
     /// <summary>The client for flows, which are workflows triggered by schedules, new data, alerts and other flows.</summary>
     public FlowsClient Flows { get; }
+
+    /// <summary>Deletion, the trash, retention policies and pins.</summary>
+    public DeletionClient Deletion { get; }
 
     /// <summary>The client for schedules, which run batch scoring at the times that a cron expression specifies.</summary>
     public SchedulesClient Schedules { get; }
@@ -294,6 +299,8 @@ public sealed class OrleansMlClient : IOrleansMlClient, IDisposable
     IJobsClient IOrleansMlClient.Jobs => Jobs;
 
     IFlowsClient IOrleansMlClient.Flows => Flows;
+
+    IDeletionClient IOrleansMlClient.Deletion => Deletion;
 
     ISchedulesClient IOrleansMlClient.Schedules => Schedules;
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Gateway.Bundles;
 using OrleansMl.Gateway.Code;
 using OrleansMl.Gateway.Datasets;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Erasure;
 using OrleansMl.Gateway.Events;
 using OrleansMl.Gateway.Experiments;
@@ -85,6 +86,7 @@ public static class GatewayEndpoints
         GrpcEndpoints.MapProto(app);
         KeyEndpoints.Map(app);
         ProjectEndpoints.Map(app);
+        DeletionEndpoints.Map(app);
         LimitEndpoints.Map(app);
         StorageEndpoints.Map(app);
         ClusterTokenEndpoints.Map(app);

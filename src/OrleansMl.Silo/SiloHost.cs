@@ -15,6 +15,7 @@ using OrleansMl.Gateway;
 using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Grains;
+using OrleansMl.Grains.Deletion;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Comparing;
 using OrleansMl.Services.Datasets;
@@ -118,6 +119,7 @@ internal static class SiloHost
         services.AddOrleansMlCode(configuration, data);
         services.AddHistorySampling(identity.Name, data.Path);
         services.AddOrleansMlEvents();
+        services.AddOrleansMlDeletion();
         var nats = new NatsOptions();
         configuration.Fill(NatsOptions.Section, nats);
         services.AddOrleansMlBridges(nats);

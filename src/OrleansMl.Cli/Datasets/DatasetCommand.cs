@@ -1,4 +1,6 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
+using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Datasets;
 
@@ -107,19 +109,23 @@ internal static class DatasetCommand
                     : $"'{reference}' does not specify a version. Use {reference}@VERSION, or --all-versions to delete all versions."
             );
         });
-        return command.Runs(async session =>
-        {
-            var reference = DatasetReference.Parse(session.Get(dataset));
-            await session.Client.Datasets.DeleteAsync(
-                reference.Name,
-                reference.Version,
-                session.Stopping
-            );
-            session.Result(
-                new { deleted = session.Get(dataset) },
-                $"deleted {session.Get(dataset)}"
-            );
-        });
+        return command.Deletes(
+            DeletionKinds.Dataset,
+            dataset,
+            async session =>
+            {
+                var reference = DatasetReference.Parse(session.Get(dataset));
+                await session.Client.Datasets.DeleteAsync(
+                    reference.Name,
+                    reference.Version,
+                    session.Stopping
+                );
+                session.Result(
+                    new { deleted = session.Get(dataset) },
+                    $"deleted {session.Get(dataset)}"
+                );
+            }
+        );
     }
 
     internal static Argument<string> Dataset(Command command) =>

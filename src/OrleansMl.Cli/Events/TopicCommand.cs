@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Operations;
 
@@ -88,14 +90,18 @@ internal static class TopicCommand
         var command = new Command("rm", "Delete a topic and its events.");
         var topic = Topic(command);
         command.Examples("oml topic rm clicks");
-        return command.Runs(async session =>
-        {
-            var name = session.Get(topic);
-            // Deleting what isn't there is no error for the cluster, which may be asked again; a wrong name is one for a person.
-            _ = await session.Client.Topics.GetAsync(name, session.Stopping);
-            await session.Client.Topics.DeleteAsync(name, session.Stopping);
-            session.Result(new { topic = name }, $"deleted topic {name}");
-        });
+        return command.Deletes(
+            DeletionKinds.Topic,
+            topic,
+            async session =>
+            {
+                var name = session.Get(topic);
+                // Deleting what isn't there is no error for the cluster, which may be asked again; a wrong name is one for a person.
+                _ = await session.Client.Topics.GetAsync(name, session.Stopping);
+                await session.Client.Topics.DeleteAsync(name, session.Stopping);
+                session.Result(new { topic = name }, $"deleted topic {name}");
+            }
+        );
     }
 
     private static Command Publish()

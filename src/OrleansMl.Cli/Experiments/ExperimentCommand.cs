@@ -1,4 +1,6 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Experiments;
 
 namespace OrleansMl.Cli.Experiments;
@@ -17,6 +19,11 @@ internal static class ExperimentCommand
             List(),
             Runs(),
             Compare(),
+            RemoveCommand.For(
+                DeletionKinds.Experiment,
+                "Move an experiment to the trash, with its tracked runs and logged models.",
+                "oml experiment rm churn"
+            ),
         }.Examples(
             "oml experiment ls",
             "oml experiment runs churn --sort \"metrics.test_roc_auc DESC\"",

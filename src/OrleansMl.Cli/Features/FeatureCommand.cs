@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Work;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Features;
 
@@ -165,13 +167,20 @@ internal static class FeatureCommand
         var command = new Command("rm", "Delete an unused feature view.");
         var name = Name(command);
         command.Examples($"oml feature rm {Example}");
-        return command.Runs(async session =>
-        {
-            var view = session.Get(name);
-            _ = await session.Client.Features.GetAsync(view, cancellationToken: session.Stopping);
-            await session.Client.Features.DeleteAsync(view, session.Stopping);
-            session.Result(new { deleted = true }, $"deleted feature view {view}");
-        });
+        return command.Deletes(
+            DeletionKinds.FeatureView,
+            name,
+            async session =>
+            {
+                var view = session.Get(name);
+                _ = await session.Client.Features.GetAsync(
+                    view,
+                    cancellationToken: session.Stopping
+                );
+                await session.Client.Features.DeleteAsync(view, session.Stopping);
+                session.Result(new { deleted = true }, $"deleted feature view {view}");
+            }
+        );
     }
 
     private static KeyValuePair<string, string> Pair(string text)

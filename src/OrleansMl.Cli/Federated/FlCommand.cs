@@ -1,6 +1,8 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Federated.Simulation;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Operations;
 
@@ -55,6 +57,11 @@ internal static class FlCommand
                         );
                 },
                 Told
+            ),
+            RemoveCommand.For(
+                DeletionKinds.FederatedJob,
+                "Move a federated job to the trash. Its model versions are kept.",
+                "oml fl rm my-job"
             ),
         }.Examples(
             "oml fl submit examples/federated-fashion.yaml --follow",

@@ -3,10 +3,12 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using OrleansMl.Cli.Code;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Training;
 using OrleansMl.Cli.Work;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Contracts.Training;
@@ -351,13 +353,17 @@ internal static class FlowCommand
         var command = new Command("rm", "Delete a flow; its active runs continue.");
         var name = Name(command);
         command.Examples($"oml flow rm {Example}");
-        return command.Runs(async session =>
-        {
-            var flow = session.Get(name);
-            _ = await session.Client.Flows.GetAsync(flow, session.Stopping);
-            await session.Client.Flows.DeleteAsync(flow, session.Stopping);
-            session.Result(new { deleted = true }, $"deleted flow {flow}");
-        });
+        return command.Deletes(
+            DeletionKinds.Flow,
+            name,
+            async session =>
+            {
+                var flow = session.Get(name);
+                _ = await session.Client.Flows.GetAsync(flow, session.Stopping);
+                await session.Client.Flows.DeleteAsync(flow, session.Stopping);
+                session.Result(new { deleted = true }, $"deleted flow {flow}");
+            }
+        );
     }
 
     private static async Task<FlowSnapshot?> FindAsync(CliSession session, string name)

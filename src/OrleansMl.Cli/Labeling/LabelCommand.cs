@@ -1,5 +1,7 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Work;
+using OrleansMl.Contracts.Deletion;
 using Spectre.Console;
 
 namespace OrleansMl.Cli.Labeling;
@@ -170,16 +172,20 @@ internal static class LabelCommand
         );
         var name = Name(command);
         command.Examples($"oml label rm {Example}");
-        return command.Runs(async session =>
-        {
-            var labeling = session.Get(name);
-            _ = await session.Client.Labelings.GetAsync(
-                labeling,
-                cancellationToken: session.Stopping
-            );
-            await session.Client.Labelings.DeleteAsync(labeling, session.Stopping);
-            session.Result(new { deleted = true }, $"deleted labeling {labeling}");
-        });
+        return command.Deletes(
+            DeletionKinds.Labeling,
+            name,
+            async session =>
+            {
+                var labeling = session.Get(name);
+                _ = await session.Client.Labelings.GetAsync(
+                    labeling,
+                    cancellationToken: session.Stopping
+                );
+                await session.Client.Labelings.DeleteAsync(labeling, session.Stopping);
+                session.Result(new { deleted = true }, $"deleted labeling {labeling}");
+            }
+        );
     }
 
     private static Task<T> WaitAsync<T>(CliSession session, string activity, Task<T> task) =>

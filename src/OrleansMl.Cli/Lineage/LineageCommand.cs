@@ -72,5 +72,5 @@ internal static class LineageCommand
     }
 
     private static string How(Derivation step) =>
-        $"{step.Operation}{(step.Text.Length > 0 ? $" of {step.Text}" : "")}{(step.By.Length > 0 ? $" by {step.By}" : "")}, {TextFormat.Time(step.At)}";
+        $"{step.Operation}{(step.Text.Length > 0 ? $" of {step.Text}" : "")}{(step.By.Length > 0 ? $" by {step.By}" : "")}, {TextFormat.Time(step.At)}{(step.DeletedAt is null ? "" : $" (deleted {TextFormat.Time(step.DeletedAt)})")}";
 }

@@ -1,9 +1,11 @@
 using System.CommandLine;
 using System.Text.Json;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Reports;
 using OrleansMl.Cli.Training;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
 
@@ -39,6 +41,11 @@ internal static class ModelCommand
             ModelFileCommands.Import(),
             ModelFileCommands.Export(),
             BundleCommands.Copy(),
+            RemoveCommand.For(
+                DeletionKinds.Model,
+                "Move a model or one of its versions to the trash, with its training runs and reports.",
+                "oml model rm churn@3 --dry-run"
+            ),
         }.Examples(
             "oml model show fashion",
             "oml model alias fashion champion 3",

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Models;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Operations;
 
@@ -49,6 +51,11 @@ internal static class JobCommand
                 (session, job) => session.Line(JobText.Line(job))
             ),
             Result(),
+            RemoveCommand.For(
+                DeletionKinds.Job,
+                "Move a scoring job and its results to the trash. Its output dataset is kept.",
+                "oml job rm my-job"
+            ),
         }.Examples(
             "oml job submit fashion request.json",
             "oml job watch JOB",

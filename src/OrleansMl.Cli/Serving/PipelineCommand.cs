@@ -1,6 +1,8 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Cli.Models;
 using OrleansMl.Cli.Training;
+using OrleansMl.Contracts.Deletion;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -17,6 +19,11 @@ internal static class PipelineCommand
             Check(),
             List(),
             Show(),
+            RemoveCommand.For(
+                DeletionKinds.Model,
+                "Move a pipeline or one of its versions to the trash.",
+                "oml pipeline rm ensemble"
+            ),
         }.Examples(
             "oml pipeline check examples/pipeline-cascade.yaml",
             "oml pipeline save fashion-cascade examples/pipeline-cascade.yaml",

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Schedules;
 
 namespace OrleansMl.Cli.Serving;
@@ -141,13 +143,17 @@ internal static class ScheduleCommand
         var command = new Command("rm", "Delete a schedule; its active jobs continue.");
         var name = Name(command);
         command.Examples($"oml schedule rm {Example}");
-        return command.Runs(async session =>
-        {
-            var schedule = session.Get(name);
-            _ = await session.Client.Schedules.GetAsync(schedule, session.Stopping);
-            await session.Client.Schedules.DeleteAsync(schedule, session.Stopping);
-            session.Result(new { deleted = true }, $"deleted schedule {schedule}");
-        });
+        return command.Deletes(
+            DeletionKinds.Schedule,
+            name,
+            async session =>
+            {
+                var schedule = session.Get(name);
+                _ = await session.Client.Schedules.GetAsync(schedule, session.Stopping);
+                await session.Client.Schedules.DeleteAsync(schedule, session.Stopping);
+                session.Result(new { deleted = true }, $"deleted schedule {schedule}");
+            }
+        );
     }
 
     private static Argument<string> Name(Command command) =>

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 
@@ -51,6 +53,11 @@ internal static class RunsCommand
             ),
             Compare(),
             RunExportCommand.Build(),
+            RemoveCommand.For(
+                DeletionKinds.Run,
+                "Move a training run to the trash. Its model version is kept.",
+                "oml runs rm my-run"
+            ),
         }.Examples(
             "oml runs ls --status running",
             "oml runs watch RUN",

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansMl.Cli.Deletion;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Trust;
 
@@ -141,12 +143,26 @@ internal static class ProjectCommand
 
     private static Command Remove()
     {
-        var command = new Command("rm", "Delete a project that has no resources and no API keys.");
+        var command = new Command(
+            "rm",
+            "Delete an empty project that has no API keys, and purge its trash. With --force, move a project and all its resources to the trash."
+        );
         var name = Name(command);
         command.Examples("oml project rm shop");
-        return command.Shows(
-            session => session.Client.Projects.DeleteAsync(session.Get(name), session.Stopping),
-            (session, result) => Report(session, result, $"project {session.Get(name)} deleted")
+        return command.Deletes(
+            DeletionKinds.Project,
+            name,
+            async session =>
+            {
+                var result = await session.Client.Projects.DeleteAsync(
+                    session.Get(name),
+                    session.Stopping
+                );
+                session.Result(
+                    result,
+                    () => Report(session, result, $"project {session.Get(name)} deleted")
+                );
+            }
         );
     }
 

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using OrleansMl.Cli.Code;
+using OrleansMl.Cli.Deletion;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
@@ -73,6 +75,11 @@ internal static class WorkCommand
             ),
             LogsCommand.Build(),
             Get(),
+            RemoveCommand.For(
+                DeletionKinds.Task,
+                "Move a task, such as a search, to the trash with its trials and steps.",
+                "oml work rm my-search"
+            ),
         }.Examples("oml work ls", "oml work watch WORK", "oml work cancel WORK");
 
     // Training runs wait in the same queue as tasks, so their IDs are easily taken for task IDs.

@@ -16,4 +16,15 @@ public sealed record RetentionPolicy
     /// <summary>Whether expired resources are deleted permanently instead of being moved to the trash.</summary>
     [Id(2)]
     public bool Purge { get; init; }
+
+    /// <summary>Describes the policy, for example as <c>keep the last 10; purge the rest</c>.</summary>
+    public override string ToString()
+    {
+        string?[] kept =
+        [
+            KeepLast is null ? null : $"the last {KeepLast}",
+            KeepDays is null ? null : $"those younger than {KeepDays} days",
+        ];
+        return $"keep {string.Join(" and ", kept.OfType<string>())}; {(Purge ? "purge the rest" : "move the rest to the trash")}";
+    }
 }

@@ -50,4 +50,13 @@ public static class CatalogKinds
 
     /// <summary>The names of private datasets, including those without versions, each followed by a space.</summary>
     public const string PrivateDataset = "private-dataset";
+
+    /// <summary>Deleted resources, by <c>KIND/NAME</c>; the status is the key of the resource that they were deleted with.</summary>
+    public const string Trash = "trash";
+
+    /// <summary>Retention policies, by <c>KIND/NAME</c>.</summary>
+    public const string Retention = "retention";
+
+    /// <summary>Pinned resources, by <c>KIND/NAME</c>.</summary>
+    public const string Pin = "pin";
 }

@@ -6,12 +6,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Projects;
@@ -199,7 +201,11 @@ internal static class DatasetEndpoints
         var grain = context.Grain<IDatasetGrain>(name);
         if (await grain.GetAsync(context.RequestAborted) is null)
             throw Missing(name);
-        await grain.DeleteAsync(version: null, context.RequestAborted);
+        await DeletionEndpoints.DeleteIfExistsAsync(
+            context,
+            new(DeletionKinds.Dataset, name),
+            token => grain.DeleteAsync(version: null, token)
+        );
         return TypedResults.NoContent();
     }
 
@@ -213,9 +219,11 @@ internal static class DatasetEndpoints
         if (version == Latest)
             throw RequestException.Invalid("Specify the version to delete by its number.");
         var manifest = await DescribeAsync(name, version, context);
-        await context
-            .Grain<IDatasetGrain>(name)
-            .DeleteAsync(manifest.Id.Version, context.RequestAborted);
+        await DeletionEndpoints.DeleteIfExistsAsync(
+            context,
+            new(DeletionKinds.Dataset, $"{manifest.Id}"),
+            token => context.Grain<IDatasetGrain>(name).DeleteAsync(manifest.Id.Version, token)
+        );
         return TypedResults.NoContent();
     }
 

@@ -2,9 +2,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -42,7 +44,11 @@ internal static class TopicEndpoints
                 "/{topic}",
                 async (string topic, IEventLog log, HttpContext context) =>
                 {
-                    await log.DeleteTopicAsync(topic, context.RequestAborted);
+                    await DeletionEndpoints.DeleteIfExistsAsync(
+                        context,
+                        new(DeletionKinds.Topic, topic),
+                        token => log.DeleteTopicAsync(topic, token)
+                    );
                     return TypedResults.NoContent();
                 }
             )

@@ -5,11 +5,13 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Gateway.Trust;
@@ -122,7 +124,11 @@ internal static class FeatureEndpoints
 
     private static async Task<NoContent> DeleteAsync(string view, HttpContext context)
     {
-        await Grain(view, context).DeleteAsync(context.RequestAborted);
+        await DeletionEndpoints.DeleteIfExistsAsync(
+            context,
+            new(DeletionKinds.FeatureView, view),
+            Grain(view, context).DeleteAsync
+        );
         return TypedResults.NoContent();
     }
 

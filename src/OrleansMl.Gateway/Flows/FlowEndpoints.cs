@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
@@ -16,6 +17,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Flows;
@@ -228,7 +230,11 @@ internal static class FlowEndpoints
 
     private static async Task<NoContent> DeleteAsync(string flow, HttpContext context)
     {
-        await Grain(flow, context).DeleteAsync(context.RequestAborted);
+        await DeletionEndpoints.DeleteIfExistsAsync(
+            context,
+            new(DeletionKinds.Flow, flow),
+            Grain(flow, context).DeleteAsync
+        );
         return TypedResults.NoContent();
     }
 

@@ -3,11 +3,13 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -101,7 +103,11 @@ internal static class LabelingEndpoints
 
     private static async Task<NoContent> DeleteAsync(string labeling, HttpContext context)
     {
-        await Grain(labeling, context).DeleteAsync(context.RequestAborted);
+        await DeletionEndpoints.DeleteIfExistsAsync(
+            context,
+            new(DeletionKinds.Labeling, labeling),
+            Grain(labeling, context).DeleteAsync
+        );
         return TypedResults.NoContent();
     }
 

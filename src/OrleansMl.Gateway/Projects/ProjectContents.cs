@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
@@ -41,6 +42,18 @@ internal sealed class ProjectContents(
             var query = new CatalogQuery(rows, [], prefix, Limit: 1);
             if (await catalog.ListAsync(query, cancellationToken) is [var entry])
                 return $"{kind.Noun()} '{entry.Key}'";
+        }
+
+        foreach (var kind in DeletionKinds.All)
+        {
+            if (
+                await catalog.ListAsync(
+                    new(CatalogKinds.Trash, [], $"{kind}/{prefix}", Limit: 1),
+                    cancellationToken
+                )
+                is [var trashed]
+            )
+                return $"{trashed.Key.TrimEnd()} (in the trash)";
         }
 
         // A model without versions is not in the catalogue, and an MLflow name can have a prefix that its model's name lacks.

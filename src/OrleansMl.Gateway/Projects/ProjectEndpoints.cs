@@ -4,10 +4,12 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Operations;
@@ -51,7 +53,7 @@ internal static class ProjectEndpoints
         projects
             .MapDelete("/{project}", DeleteAsync)
             .Audited("project.delete", "project", "project")
-            .WithSummary("Delete a project that has no resources and no keys")
+            .WithSummary("Delete a project that has no resources and no keys, and purge its trash")
             .TakesCommandId();
 
         var shares = routes
@@ -178,6 +180,11 @@ internal static class ProjectEndpoints
     )
     {
         ProjectChanges.CheckName(project);
+        if (await DeletionEndpoints.HasTrashAsync(context, new(DeletionKinds.Project, project)))
+            await DeletionEndpoints
+                .Service(context)
+                .ClearProjectAsync(project, Caller.Name(context), context.RequestAborted);
+
         if (
             (await ReadAsync(context)).Exists(project)
             && await contents.FindPrefixedAsync(project, context.RequestAborted) is { } resource

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
 
@@ -13,7 +14,8 @@ namespace OrleansMl.Gateway.Trust;
 internal sealed partial class AuditRecorder(
     IAuditLog log,
     IProjects projects,
-    ILogger<AuditRecorder> logger
+    ILogger<AuditRecorder> logger,
+    IDiskReserve? reserve = null
 )
 {
     public async Task RunAsync(
@@ -38,6 +40,10 @@ internal sealed partial class AuditRecorder(
             await FinishAsync(entry, AuditOutcome.Refused, refusal.Message);
             throw refusal;
         }
+        // A call that frees space must be possible on a full disk, and this record is its first write.
+        if (entry.Action.Split('.') is [.., "delete" or "purge"] or ["storage" or "retention", ..])
+            reserve?.ReleaseIfFull();
+
         await log.RecordAsync(entry, context.RequestAborted);
         var trail = new AuditTrail();
         context.Features.Set(trail);

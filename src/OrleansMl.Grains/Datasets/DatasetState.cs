@@ -36,6 +36,11 @@ internal sealed record DatasetState
     [Id(6)]
     public IReadOnlyList<int> Deleting { get; init; } = [];
 
+    /// <summary>The versions in the trash, which keep their manifests and files.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DatasetVersionEntry>? Trashed { get; init; }
+
     /// <summary>The YAML expectations for new rows; null if rows are not validated.</summary>
     [Id(7)]
     public string? Expectations { get; init; }

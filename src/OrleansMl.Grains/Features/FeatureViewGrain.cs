@@ -19,7 +19,7 @@ namespace OrleansMl.Grains.Features;
 /// Stores the versions of a feature view. Reads are served from the snapshot of <see cref="FeatureSnapshotGrain"/>.
 /// </summary>
 [GrainType("feature-view")]
-internal sealed class FeatureViewGrain(
+internal sealed partial class FeatureViewGrain(
     [PersistentState("feature-view", GrainStorageNames.Default)]
         IPersistentState<FeatureViewState> storage,
     FeatureViews views,
@@ -236,7 +236,7 @@ internal sealed class FeatureViewGrain(
             forwards: true,
             cancellationToken
         );
-        return lineage.Steps.Count > 0;
+        return lineage.Steps.Any(step => !LineageStubs.IsPurged(step));
     }
 
     private Task SyncSnapshotAsync() =>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansMl.Grains.Features;
 
 /// <summary>The persistent state of a feature view.</summary>
@@ -12,4 +14,9 @@ internal sealed record FeatureViewState
     /// <summary>The versions, oldest first.</summary>
     [Id(1)]
     public IReadOnlyList<FeatureViewVersion> Versions { get; init; } = [];
+
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<FeatureViewVersion>? Trashed { get; init; }
 }

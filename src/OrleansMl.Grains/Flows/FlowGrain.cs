@@ -25,7 +25,7 @@ namespace OrleansMl.Grains.Flows;
 /// activations and retried calls all resolve to the same run.
 /// </summary>
 [GrainType("flow")]
-internal sealed class FlowGrain(
+internal sealed partial class FlowGrain(
     [PersistentState("flow", GrainStorageNames.Default)] IPersistentState<FlowState> storage,
     FlowSteps steps,
     FlowTriggerSources causes,
@@ -94,6 +94,8 @@ internal sealed class FlowGrain(
                 "The flow keys 'parameters', 'timeout', 'body', 'warm_start', 'cache' and ${date}",
                 cancellationToken
             );
+
+        await PurgeAsync(version: null, cancellationToken);
 
         // Subscribe before recording the triggers' current values, so that only later changes start a run.
         await causes.WatchAsync(Name, plan.Document.Triggers, cancellationToken);

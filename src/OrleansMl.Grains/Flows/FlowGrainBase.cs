@@ -124,6 +124,7 @@ internal abstract partial class FlowGrainBase : Grain, IRemindable
         {
             CreatedAt = Exists ? State.CreatedAt : Now,
             Cursor = keepsCursor ? State.Cursor : Now,
+            Trashed = null,
         };
 
         // Set a retry reminder first, so that a silo failure cannot leave the grain without one.

@@ -66,4 +66,9 @@ internal sealed record FlowState
     /// <summary>The identities of the callers who set the current definition or resumed the flow. They initiate its automatic runs.</summary>
     [Id(14)]
     public IReadOnlyList<string>? Initiators { get; init; }
+
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FlowState? Trashed { get; init; }
 }

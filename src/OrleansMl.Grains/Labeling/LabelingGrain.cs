@@ -5,6 +5,7 @@ using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Trust;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Labeling;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
@@ -25,7 +26,7 @@ internal sealed class LabelingGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<LabelingGrain> logger
-) : Grain, ILabelingGrain
+) : Grain, ILabelingGrain, ITrashableGrain
 {
     private readonly DurableState<LabelingState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
@@ -61,6 +62,7 @@ internal sealed class LabelingGrain(
         await CompleteDeletionAsync(cancellationToken);
 
         var labeling = await compiler.CompileAsync(Name, document, Latest, cancellationToken);
+        await PurgeAsync(version: null, cancellationToken);
         await _state.CommitAsync(
             _state.Current.Add(
                 labeling with
@@ -95,6 +97,41 @@ internal sealed class LabelingGrain(
             await _state.CommitAsync(_state.Current with { Versions = [], IsDeleting = true });
             await _catalog.PublishAsync(Row);
         }
+
+        await CompleteDeletionAsync(cancellationToken);
+    }
+
+    public async Task TrashAsync(
+        int? version,
+        bool force,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (Latest is not null)
+            await _state.CommitAsync(
+                _state.Current with
+                {
+                    Versions = [],
+                    Trashed = _state.Current.Versions,
+                }
+            );
+
+        await _catalog.PublishAsync(Row);
+    }
+
+    public async Task RestoreAsync(int? version, string by, CancellationToken cancellationToken)
+    {
+        if (_state.Current.Trashed is { } trashed)
+            await _state.CommitAsync(_state.Current with { Versions = trashed, Trashed = null });
+
+        await _catalog.PublishAsync(Row);
+    }
+
+    public async Task PurgeAsync(int? version, CancellationToken cancellationToken)
+    {
+        if (_state.Current.Trashed is not null)
+            await _state.CommitAsync(_state.Current with { Trashed = null, IsDeleting = true });
 
         await CompleteDeletionAsync(cancellationToken);
     }

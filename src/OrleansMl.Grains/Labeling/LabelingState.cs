@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Core.Labeling;
@@ -29,6 +30,11 @@ internal sealed record LabelingState
     /// <summary>Whether a deletion has yet to remove the manual labels and cached votes.</summary>
     [Id(3)]
     public bool IsDeleting { get; init; }
+
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LabelingSnapshot>? Trashed { get; init; }
 
     /// <summary>Numbers a labeling and its functions, and makes it the latest version.</summary>
     public LabelingState Add(LabelingSnapshot labeling)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Grains.Models;
@@ -70,6 +71,11 @@ internal sealed record ModelState
 
     [Id(16)]
     public bool HasDeletedServable { get; init; }
+
+    /// <summary>The deleted versions that can still be restored.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TrashedVersion>? Trashed { get; init; }
 
     public bool Exists() => LastVersion > 0 || Stored is { Count: > 0 };
 }

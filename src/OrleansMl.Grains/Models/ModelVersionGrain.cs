@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Grains.Training;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Grains.Models;
@@ -17,7 +18,7 @@ internal sealed class ModelVersionGrain(
     Derivations derivations,
     IGrainContext context,
     ILogger<ModelVersionGrain> logger
-) : Grain, IModelVersionGrain
+) : Grain, IModelVersionGrain, ITrashableGrain
 {
     private const int MaxSourceLength = 500;
     private readonly DurableState<ModelVersionState> _state = new(storage, context, logger);
@@ -25,7 +26,7 @@ internal sealed class ModelVersionGrain(
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (_state.Current.Version is { } version)
+        if (_state.Current is { Version: { } version, IsTrashed: false })
             await _catalog.PublishAsync(() => BuildCatalogChange(version));
     }
 
@@ -53,7 +54,8 @@ internal sealed class ModelVersionGrain(
 
     public async Task DeleteAsync(CancellationToken cancellationToken)
     {
-        await _state.CommitAsync(new ModelVersionState());
+        if (_state.Exists)
+            await _state.ClearAsync();
         await _catalog.PublishAsync(() =>
             CatalogChange.Remove(CatalogKinds.ModelVersion, this.GetPrimaryKeyString())
         );
@@ -61,6 +63,34 @@ internal sealed class ModelVersionGrain(
 
     public Task<ModelVersionSnapshot?> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(_state.Current.Version);
+
+    public async Task TrashAsync(
+        int? version,
+        bool force,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_state.Current.Version is null)
+            return;
+
+        await _state.CommitAsync(_state.Current with { IsTrashed = true });
+        await _catalog.PublishAsync(() =>
+            CatalogChange.Remove(CatalogKinds.ModelVersion, this.GetPrimaryKeyString())
+        );
+    }
+
+    public async Task RestoreAsync(int? version, string by, CancellationToken cancellationToken)
+    {
+        if (_state.Current.Version is not { } record)
+            return;
+
+        await _state.CommitAsync(_state.Current with { IsTrashed = false });
+        await _catalog.PublishAsync(() => BuildCatalogChange(record));
+    }
+
+    public Task PurgeAsync(int? version, CancellationToken cancellationToken) =>
+        _state.Current.IsTrashed ? DeleteAsync(cancellationToken) : Task.CompletedTask;
 
     private static CatalogChange BuildCatalogChange(ModelVersionSnapshot version)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Grains.Models;
@@ -9,4 +10,9 @@ internal sealed record ModelVersionState
 {
     [Id(0)]
     public ModelVersionSnapshot? Version { get; init; }
+
+    /// <summary>Whether the version is in the trash, and therefore not in the catalogue.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTrashed { get; init; }
 }

@@ -62,6 +62,7 @@ internal sealed class InferenceJobGrain(
         }
         else
         {
+            RequireUnusedId();
             ScoringSpecs.Check(Id, spec, options.Value.MaxChunks);
             projects.Require(Id, ResourceUses.Of(spec));
             await quota.RequireFreeSpaceAsync(Id, cancellationToken);

@@ -82,6 +82,11 @@ internal sealed record InferenceJobState : IWorkState<InferenceJobState>
     [Id(20)]
     public IReadOnlyList<AttemptSnapshot> Attempts { get; init; } = [];
 
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public InferenceJobState? Trashed { get; init; }
+
     [JsonIgnore]
     public WorkStateMachine Course =>
         new()

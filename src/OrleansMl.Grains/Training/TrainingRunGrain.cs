@@ -1,15 +1,19 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 using OrleansMl.Services.Work.PreviousRelease;
@@ -143,8 +147,36 @@ internal sealed partial class TrainingRunGrain(
             );
     }
 
-    protected override Task ReleaseInputsAsync() =>
-        Dataset(Spec).ReleaseAsync(Owner, CancellationToken.None);
+    protected override async Task ReleaseInputsAsync()
+    {
+        await Dataset(Spec).ReleaseAsync(Owner, CancellationToken.None);
+        if (State.Phase is not TrainingRunPhase.Succeeded)
+            return;
+
+        // No further attempt needs the files of other versions, and holding them would keep those versions from being purged.
+        var borrowed = (Spec.Encoders ?? [])
+            .Select(encoder => encoder.Onnx)
+            .Concat(Spec.Start is { } start ? [start.Onnx, start.Weights] : []);
+        if (borrowed.Where(file => file != State.Weights).ToList() is { Count: > 0 } files)
+            await References.RemoveAsync(Owner, files, CancellationToken.None);
+    }
+
+    protected override async Task PurgeRecordsAsync(
+        TrainingRunState trashed,
+        CancellationToken cancellationToken
+    )
+    {
+        await ServiceProvider
+            .GetRequiredService<IResourceRows>()
+            .PurgeAsync(new(DeletionKinds.Run, Id), cancellationToken);
+        await GrainFactory
+            .GetGrain<ITrashableModelGrain>(trashed.Spec!.Model)
+            .ForgetRunAsync(Id, cancellationToken);
+    }
+
+    // The privacy budget is charged once per ID, so a second run with this ID would train for free.
+    protected override bool KeepsIdTaken(TrainingRunState trashed) =>
+        trashed.Spec!.DatasetPolicy is not null;
 
     protected override async Task CommitAsync(TrainingRunState next, WorkStateMachine course)
     {
@@ -216,6 +248,7 @@ internal sealed partial class TrainingRunGrain(
 
     private async Task CreateAsync(TrainingRunSpec spec, CancellationToken cancellationToken)
     {
+        RequireUnusedId();
         RunSpecs.Check(Id, spec, _options.MaxConfigLength);
         // The charge is durable before the run exists. A run's ID is never reused, so repeating it after a crash is safe.
         if (spec.DatasetPolicy is not null)

@@ -102,6 +102,11 @@ internal sealed record TrainingRunState : IWorkState<TrainingRunState>
     [Id(31)]
     public IReadOnlyList<string>? Initiators { get; init; }
 
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TrainingRunState? Trashed { get; init; }
+
     long IWorkState<TrainingRunState>.Revision => Sequence;
 
     DateTimeOffset? IWorkState<TrainingRunState>.ExpiresAt => null;

@@ -99,7 +99,7 @@ internal sealed partial class ModelWatchGrain(
             : await suppressions.FindCachedAsync(Model, cancellationToken);
         var versions = new List<WatchedVersion>();
         var numbers = _state.Current.Versions.Select(v => v.Version).Union(_open.Keys);
-        foreach (var number in numbers.OrderDescending())
+        foreach (var number in numbers.Where(route.Model.IsServable).OrderDescending())
         {
             var profile = await profiles.GetAsync(
                 new ModelVersionId(Model, number),
@@ -216,9 +216,11 @@ internal sealed partial class ModelWatchGrain(
     /// <summary>Closes the windows that are due and publishes pending notifications.</summary>
     private async Task CloseAsync(CancellationToken cancellationToken)
     {
+        var exists = false;
         try
         {
             var route = await routes.GetAsync(Model, cancellationToken);
+            exists = true;
             _hasPendingOutcomes = false;
             if (route.Serving.Policy.Watch is { } watch)
             {
@@ -230,6 +232,12 @@ internal sealed partial class ModelWatchGrain(
             else
                 _open.Clear();
             await PublishAsync(cancellationToken);
+        }
+        catch (NotFoundException) when (!exists)
+        {
+            // The model was deleted, so its open windows can never close.
+            DeactivateOnIdle();
+            return;
         }
         catch (Exception error)
         {

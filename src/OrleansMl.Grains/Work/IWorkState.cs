@@ -4,7 +4,7 @@ using OrleansMl.Core.Work;
 namespace OrleansMl.Grains.Work;
 
 /// <summary>The persistent state that every task grain has.</summary>
-internal interface IWorkState<out TSelf>
+internal interface IWorkState<TSelf>
 {
     /// <summary>The task's phase and attempts.</summary>
     WorkStateMachine Course { get; }
@@ -14,6 +14,9 @@ internal interface IWorkState<out TSelf>
 
     /// <summary>When the task's data expires; null until the task has ended.</summary>
     DateTimeOffset? ExpiresAt { get; }
+
+    /// <summary>The state of a task in the trash; empty for a purged task whose ID stays taken; otherwise null.</summary>
+    TSelf? Trashed { get; init; }
 
     /// <summary>Returns an updated copy. Progress is null if none was reported since the grain was activated.</summary>
     TSelf With(

@@ -272,11 +272,25 @@ internal sealed partial class WorkGrain(
 
     protected override async Task ForgetAsync()
     {
-        if (State.Derivation is { } derivation)
-            await derivations.RemoveAsync(derivation, CancellationToken.None);
-        if (State.CodeOwner is not null)
-            await References.ReleaseAsync(CodeHolder, CancellationToken.None);
+        await ReleaseLineageAndCodeAsync(State);
         await base.ForgetAsync();
+    }
+
+    protected override async Task PurgeRecordsAsync(
+        WorkState trashed,
+        CancellationToken cancellationToken
+    )
+    {
+        await ReleaseLineageAndCodeAsync(trashed);
+        await Services.Catalog.RemoveAsync(CatalogKinds.Found, Id, cancellationToken);
+    }
+
+    private async Task ReleaseLineageAndCodeAsync(WorkState task)
+    {
+        if (task.Derivation is { } derivation)
+            await derivations.RemoveAsync(derivation, CancellationToken.None);
+        if (task.CodeOwner is not null)
+            await References.ReleaseAsync(CodeHolder, CancellationToken.None);
     }
 
     /// <summary>Validates and persists a new task. If an identical task has already succeeded, reuses its result.</summary>
@@ -309,6 +323,8 @@ internal sealed partial class WorkGrain(
                 cancellationToken
             );
 
+        // Flows and promotions derive the IDs of their tasks, so a task in the trash cannot keep its ID.
+        await PurgeAsync(version: null, cancellationToken);
         await References.AddAsync(Inputs, spec.Inputs, cancellationToken);
         if (codeOwner is not null && CodeArchive.FindIds(spec.Document) is { Count: > 0 } code)
             await References.AddAsync(CodeHolder, code, cancellationToken);

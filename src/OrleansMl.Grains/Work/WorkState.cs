@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Work;
@@ -42,6 +43,10 @@ internal sealed record WorkState : IWorkState<WorkState>
 
     /// <summary>The slots that a script's or notebook's document asks for; they replace the spec's.</summary>
     public WorkNeeds? CodeNeeds { get; init; }
+
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WorkState? Trashed { get; init; }
 
     public WorkState With(
         WorkStateMachine course,

@@ -62,7 +62,9 @@ public sealed class Derivations(ICatalog catalog)
 
     /// <summary>The newest thing that was made with this hash; null: none was.</summary>
     public async Task<Derivation?> FindAsync(string hash, CancellationToken cancellationToken) =>
-        (await ListAsync(hash, 1, cancellationToken)).FirstOrDefault();
+        (await ListAsync(hash, 1, cancellationToken)).FirstOrDefault(step =>
+            step.DeletedAt is null
+        );
 
     /// <summary>What was made of a thing itself, the newest first.</summary>
     public async Task<IEnumerable<Derivation>> FindUsesAsync(

@@ -202,12 +202,16 @@ public sealed class RunSubmission(
         if (derivation is not { By: ['r', 'u', 'n', '/', .. var runId] })
             return null;
 
-        // An erasure changes a version's rows, but not its number.
+        // Another run may have taken the ID of a purged one.
         var run = await grains.GetGrain<ITrainingRunGrain>(runId).GetAsync(cancellationToken);
+        if (run?.Spec.Config != spec.Config || run.Spec.Dataset != spec.Dataset)
+            return null;
+
+        // An erasure changes a version's rows, but not its number.
         var rows = await grains
             .GetGrain<IDatasetGrain>(spec.Dataset.Name)
             .DescribeVersionAsync(spec.Dataset.Version, cancellationToken);
-        return run?.SubmittedAt < rows?.ErasedAt ? null : run;
+        return run.SubmittedAt < rows?.ErasedAt ? null : run;
     }
 
     /// <summary>Lists the resources that a configuration uses. It is parsed when they are enumerated.</summary>

@@ -1,6 +1,7 @@
 using OrleansMl.Bridges.Events;
 using OrleansMl.Console;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.History;
 using OrleansMl.Core.Limits;
 using OrleansMl.Core.Serving.Explanations;
@@ -66,6 +67,7 @@ internal static class ConfigurationSections
         (DatasetOptions.Section, () => new DatasetOptions()),
         (ModelOptions.Section, () => new ModelOptions()),
         (ReportOptions.Section, () => new ReportOptions()),
+        (DeletionOptions.Section, () => new DeletionOptions()),
         (TrainingRunOptions.Section, () => new TrainingRunOptions()),
         (TrainingPoolOptions.Section, () => new TrainingPoolOptions()),
         (FederatedOptions.Section, () => new FederatedOptions()),

@@ -40,7 +40,7 @@ internal sealed class EventRows(Database database, TimeProvider time)
         CancellationToken token
     ) =>
         await connection.ScalarAsync(
-            "SELECT spec FROM oml_topic WHERE topic = @topic",
+            "SELECT spec FROM oml_topic WHERE topic = @topic AND topic NOT LIKE '~%'",
             token,
             ("topic", topic)
         )

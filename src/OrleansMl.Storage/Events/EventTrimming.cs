@@ -14,7 +14,7 @@ internal sealed class EventTrimming(Database database, TimeProvider time)
     {
         var topics = await database.QueryAsync(
             "read topics",
-            "SELECT topic, spec FROM oml_topic ORDER BY topic",
+            "SELECT topic, spec FROM oml_topic WHERE topic NOT LIKE '~%' ORDER BY topic",
             row => (Name: row.GetString(0), Spec: DatabaseText.Parse<TopicSpec>(row.GetString(1))),
             cancellationToken
         );

@@ -20,6 +20,14 @@ internal sealed class SqlEventLog(
     Suppressions? suppressions = null
 ) : IEventLog
 {
+    /// <summary>Removes the topic <c>@name</c> if it is in the trash, where its key is <c>@hidden</c>.</summary>
+    internal const string PurgeTrashed = """
+        DELETE FROM oml_event WHERE topic = @name AND EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden);
+        DELETE FROM oml_event_id WHERE topic = @name AND EXISTS (SELECT 1 FROM oml_topic WHERE topic = @hidden);
+        DELETE FROM oml_event_partition WHERE topic = @hidden;
+        DELETE FROM oml_topic WHERE topic = @hidden
+        """;
+
     private const int MaxTopics = 1_000;
     private static readonly string[] TopicTables =
     [
@@ -297,7 +305,10 @@ internal sealed class SqlEventLog(
     )
     {
         var count = Convert.ToInt64(
-            await connection.ScalarAsync("SELECT count(*) FROM oml_topic", token)
+            await connection.ScalarAsync(
+                "SELECT count(*) FROM oml_topic WHERE topic NOT LIKE '~%'",
+                token
+            )
         );
         if (count >= MaxTopics)
             throw new OverloadedException(
@@ -312,6 +323,8 @@ internal sealed class SqlEventLog(
         );
         if (made == 0)
             return false;
+
+        await connection.RunAsync(PurgeTrashed, token, ("name", topic), ("hidden", $"~{topic}"));
         await connection.RunManyAsync(
             "INSERT INTO oml_event_partition (topic, part, first_position, next_position, bytes) VALUES (@topic, @part, 0, 0, 0)",
             [
@@ -333,7 +346,8 @@ internal sealed class SqlEventLog(
             async (connection, token) =>
             {
                 (string, object?)[] parameters = topic is null ? [] : [("topic", topic)];
-                var only = topic is null ? "" : "WHERE topic = @topic";
+                var only =
+                    "WHERE topic NOT LIKE '~%'" + (topic is null ? "" : " AND topic = @topic");
                 var topics = await connection.QueryAsync(
                     $"SELECT topic, spec, created_ticks FROM oml_topic {only} ORDER BY topic",
                     row =>
@@ -395,7 +409,7 @@ internal sealed class SqlEventLog(
     )
     {
         var partitions = await connection.QueryAsync(
-            "SELECT part, first_position, next_position, bytes FROM oml_event_partition WHERE topic = @topic ORDER BY part",
+            "SELECT part, first_position, next_position, bytes FROM oml_event_partition WHERE topic = @topic AND topic NOT LIKE '~%' ORDER BY part",
             row => Partition(row, 0),
             token,
             ("topic", topic)

@@ -7,7 +7,9 @@ namespace OrleansMl.Storage.Registry;
 /// <inheritdoc/>
 internal sealed class SqlRegistryStore(Database database) : IRegistryStore
 {
-    private const string Models = "SELECT document FROM oml_registered_model";
+    // The keys of models in the trash begin with '~'.
+    private const string Models =
+        "SELECT document FROM oml_registered_model WHERE model NOT LIKE '~%'";
     private const string Versions = "SELECT document FROM oml_registered_version";
     private const string OneVersion = "WHERE model = @model AND version = @version";
 
@@ -28,7 +30,7 @@ internal sealed class SqlRegistryStore(Database database) : IRegistryStore
     ) =>
         (
             await ReadAsync<RegisteredModelRecord>(
-                $"{Models} WHERE name = @name",
+                $"{Models} AND name = @name",
                 cancellationToken,
                 ("name", name)
             )
@@ -40,7 +42,7 @@ internal sealed class SqlRegistryStore(Database database) : IRegistryStore
     ) =>
         (
             await ReadAsync<RegisteredModelRecord>(
-                $"{Models} WHERE model = @model",
+                $"{Models} AND model = @model",
                 cancellationToken,
                 ("model", model)
             )
@@ -59,7 +61,7 @@ internal sealed class SqlRegistryStore(Database database) : IRegistryStore
             "update a registered model",
             async (connection, token) =>
             {
-                var select = database.LockRow($"{Models} WHERE model = @model");
+                var select = database.LockRow($"{Models} AND model = @model");
                 if (
                     await connection.ScalarAsync(select, token, ("model", model)) is not string json
                 )

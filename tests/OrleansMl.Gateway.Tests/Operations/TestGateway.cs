@@ -36,6 +36,7 @@ using OrleansMl.Gateway.Tests.Federated;
 using OrleansMl.Gateway.Tests.Trust;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Sequences;
 using OrleansMl.Services.Work;
@@ -151,6 +152,8 @@ public sealed class TestGateway : IAsyncDisposable
         services.AddSingleton(cluster.Storage.GetRequiredService<ITrackingRetention>());
         services.AddSingleton<FaultPlan>();
         Port<ICatalog, MemoryCatalog>(services);
+        Port<IDeletions, WorldDeletions>(services);
+        services.AddSingleton<RetentionSettings>();
         Port<IArtifactReferences, MemoryArtifactReferences>(services);
         services.AddSingleton<IArtifactStore>(cluster.World.Artifacts);
         services.AddSingleton<ILocalArtifacts>(cluster.World.Artifacts);

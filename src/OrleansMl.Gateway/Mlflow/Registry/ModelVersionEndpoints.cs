@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Registry;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Mlflow.Registry;
@@ -168,7 +170,11 @@ internal static class ModelVersionEndpoints
     private static async Task<object?> DeleteAsync(MlflowCall call)
     {
         var (model, version) = await new RegistryReader(call).RequestedVersionAsync();
-        await VersionDeletion.DeleteAsync(call, model, version.Version);
+        await DeletionEndpoints.ExecuteAsync(
+            call.Context,
+            new(DeletionKinds.Model, $"{model.Id}@{version.Version}"),
+            new()
+        );
         await call.TouchAsync(model);
         AuditTrail.Note(call.Context, $"version {version.Version}");
         return null;

@@ -1,10 +1,12 @@
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Trust;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 
@@ -159,10 +161,11 @@ internal static class RegisteredModelEndpoints
 
     private static async Task<object?> DeleteAsync(MlflowCall call)
     {
-        await VersionDeletion.DeleteAsync(
-            call,
-            await new RegistryReader(call).RequestedModelAsync(),
-            version: null
+        var model = await new RegistryReader(call).RequestedModelAsync();
+        await DeletionEndpoints.ExecuteAsync(
+            call.Context,
+            new(DeletionKinds.Model, model.Id),
+            new()
         );
         return null;
     }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Schedules;
@@ -13,6 +14,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Scoring.Schedules;
 using OrleansMl.Core.Trust;
+using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Scoring;
@@ -214,7 +216,11 @@ internal static class ScheduleEndpoints
         var grain = Grain(schedule, context);
         if (await grain.GetAsync(context.RequestAborted) is { } known)
             Caller.RequireModel(context, known.Spec.Batch.Model);
-        await grain.DeleteAsync(context.RequestAborted);
+        await DeletionEndpoints.DeleteIfExistsAsync(
+            context,
+            new(DeletionKinds.Schedule, schedule),
+            grain.DeleteAsync
+        );
         return TypedResults.NoContent();
     }
 

@@ -153,6 +153,7 @@ internal sealed partial class FederatedJobGrain
                     $"Federated job '{Job}' already exists with a different definition. Choose another name, or change the existing job."
                 );
 
+        RequireUnusedName();
         FederatedSpecs.Check(Job, spec, _options);
         if (spec.Privacy is not null)
             spec = await DedicatedThread.RunAsync(

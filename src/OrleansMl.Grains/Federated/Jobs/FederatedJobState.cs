@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
@@ -168,4 +169,9 @@ internal sealed record FederatedJobState
     /// <summary>What the last round costs its devices; null without privacy, or if an earlier release ended the round.</summary>
     [Id(40)]
     public DeviceCharge? LastCharge { get; init; }
+
+    /// <summary>The state that a restore brings back; null unless the resource is in the trash. Empty once it is purged.</summary>
+    [Id(90)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FederatedJobState? Trashed { get; init; }
 }

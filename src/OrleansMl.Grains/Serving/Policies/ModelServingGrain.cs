@@ -11,6 +11,7 @@ using OrleansMl.Core.Trust;
 using OrleansMl.Core.Watching;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving;
@@ -31,7 +32,7 @@ internal sealed partial class ModelServingGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelServingGrain> logger
-) : Grain, IModelServingGrain
+) : Grain, IModelServingGrain, IPurgeableGrain
 {
     // Retries arrive soon after the original command, so a short history is enough.
     private const int RecentCommands = 16;
@@ -41,6 +42,9 @@ internal sealed partial class ModelServingGrain(
 
     public Task<ServingPolicySnapshot> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(Snapshot(_state.Current));
+
+    public Task PurgeAsync(int? version, CancellationToken cancellationToken) =>
+        version is null && _state.Exists ? _state.ClearAsync() : Task.CompletedTask;
 
     public async Task<ServingPolicySnapshot> SetAsync(
         ServingPolicyChange change,

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Operations;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Serving.Residency;
 
 namespace OrleansMl.Grains.Serving.Residency;
@@ -12,7 +13,7 @@ internal sealed class ModelResidencyGrain(
         IPersistentState<ModelResidencyState> state,
     IGrainContext context,
     ILogger<ModelResidencyGrain> logger
-) : Grain, IModelResidencyGrain
+) : Grain, IModelResidencyGrain, IPurgeableGrain
 {
     private readonly DurableState<ModelResidencyState> _state = new(state, context, logger);
 
@@ -32,5 +33,13 @@ internal sealed class ModelResidencyGrain(
                     : [.. unloaded, version],
             }
         );
+    }
+
+    public async Task PurgeAsync(int? version, CancellationToken cancellationToken)
+    {
+        if (version is { } number)
+            await SetAsync(number, allowed: true, cancellationToken);
+        else if (_state.Exists)
+            await _state.ClearAsync();
     }
 }

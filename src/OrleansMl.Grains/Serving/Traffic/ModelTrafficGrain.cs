@@ -8,6 +8,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Watching.Quality;
 using OrleansMl.Grains.Operations;
+using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Trust;
@@ -30,7 +31,7 @@ internal sealed partial class ModelTrafficGrain(
     TimeProvider time,
     IGrainContext context,
     ILogger<ModelTrafficGrain> logger
-) : Grain, IModelTrafficGrain
+) : Grain, IModelTrafficGrain, IPurgeableGrain
 {
     private const int MaxDecisions = 200;
     private const int MaxSources = 256;
@@ -85,6 +86,9 @@ internal sealed partial class ModelTrafficGrain(
         await SyncPolicyAsync(cancellationToken);
         return Snapshot();
     }
+
+    public Task PurgeAsync(int? version, CancellationToken cancellationToken) =>
+        version is null && _state.Exists ? _state.ClearAsync() : Task.CompletedTask;
 
     public async Task ReportAsync(TrafficReport report, CancellationToken cancellationToken)
     {

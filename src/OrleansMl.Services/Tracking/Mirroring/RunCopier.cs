@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
@@ -17,6 +19,7 @@ namespace OrleansMl.Services.Tracking.Mirroring;
 public sealed partial class RunCopier(
     IGrainFactory grains,
     ITrackingStore store,
+    IResourceRows rows,
     ITrainingMetricsStore metrics,
     IProjects projects,
     IEnumerable<WorkKind> kinds,
@@ -61,11 +64,17 @@ public sealed partial class RunCopier(
                 cancellationToken
             )
             : null;
-        return await StoreAsync(
+        var isNew =
+            await store.FindRunAsync(MirroredRunIds.OfTrainingRun(id), cancellationToken) is null;
+        var isStored = await StoreAsync(
             run.Spec.Model,
             [MirroredTraining.Of(run, points, search)],
             cancellationToken
         );
+        if (isNew && await FindRunAsync(id, cancellationToken) is null)
+            await DiscardAsync(MirroredRunIds.OfTrainingRun(id), cancellationToken);
+
+        return isStored;
     }
 
     private async Task<bool> CopySearchAsync(string id, CancellationToken cancellationToken)
@@ -75,11 +84,24 @@ public sealed partial class RunCopier(
 
         var state = MirroredSearch.StateOf(search);
         var best = state?.Run is { } run ? await FindRunAsync(run, cancellationToken) : null;
-        return await StoreAsync(
+        var isNew =
+            await store.FindRunAsync(MirroredRunIds.OfSearch(search), cancellationToken) is null;
+        var isStored = await StoreAsync(
             state?.Model ?? ModelOf(search),
             MirroredSearch.Of(search, state, best),
             cancellationToken
         );
+        if (isNew && await FindSearchAsync(id, cancellationToken) is null)
+            await DiscardAsync(MirroredRunIds.OfSearch(search), cancellationToken);
+
+        return isStored;
+    }
+
+    /// <summary>Removes a copy whose original was deleted while it was being written. A restore copies it again.</summary>
+    private async Task DiscardAsync(string copy, CancellationToken cancellationToken)
+    {
+        await rows.TrashAsync(new(DeletionKinds.TrackedRun, copy), cancellationToken);
+        await rows.PurgeAsync(new(DeletionKinds.TrackedRun, copy), cancellationToken);
     }
 
     private async Task<bool> StoreAsync(

@@ -1,0 +1,88 @@
+using System.CommandLine;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
+
+namespace OrleansMl.Cli.Deletion;
+
+/// <summary><c>oml trash</c>.</summary>
+internal static class TrashCommand
+{
+    public static Command Build() =>
+        new Command("trash", "List, restore and purge deleted resources.")
+        {
+            List(),
+            Restore(),
+            Purge(),
+        }.Examples("oml trash ls", "oml trash restore model churn@3");
+
+    private static Command List() =>
+        new Command("ls", "List the trash, newest first.")
+            .Examples("oml trash ls")
+            .Runs(async session =>
+                session.List(
+                    await session.Client.Deletion.ListTrashAsync(session.Stopping),
+                    ("kind", entry => entry.Resource.Kind),
+                    ("name", entry => entry.Resource.Name),
+                    ("size", entry => TextFormat.Bytes(entry.Bytes)),
+                    ("deleted", entry => TextFormat.Time(entry.DeletedAt)),
+                    ("by", entry => entry.DeletedBy),
+                    ("kept until", entry => TextFormat.Time(entry.PurgeAt))
+                )
+            );
+
+    private static Command Restore()
+    {
+        var command = new Command(
+            "restore",
+            "Restore a resource, with everything that was deleted with it."
+        );
+        var resource = command.Resource(DeletionKinds.All);
+        command.Examples("oml trash restore model churn@3");
+        return command.Shows(
+            session => session.Client.Deletion.RestoreAsync(resource(session), session.Stopping),
+            (session, result) => DeletionText.Print(session, result, "restored")
+        );
+    }
+
+    private static Command Purge()
+    {
+        var command = new Command(
+            "purge",
+            "Permanently delete a resource that is in the trash, and free its storage."
+        );
+        var resource = command.Resource(DeletionKinds.All, ArgumentArity.ZeroOrOne);
+        var all = command.Option<bool>("--all", "Purge everything that 'oml trash ls' lists.");
+        command.Examples("oml trash purge model churn@3", "oml trash purge --all");
+        return command.Shows(
+            session =>
+                (resource(session), session.Get(all)) switch
+                {
+                    ({ Name: not null } one, false) => session.Client.Deletion.PurgeAsync(
+                        one,
+                        session.Stopping
+                    ),
+                    ({ Kind: null }, true) => PurgeAllAsync(session),
+                    _ => throw new InvalidInputException("Specify either KIND and NAME, or --all."),
+                },
+            DeletionText.Deleted
+        );
+    }
+
+    private static async Task<DeletionResult> PurgeAllAsync(CliSession session)
+    {
+        // Oldest first, because purging a model also purges its versions that were deleted earlier.
+        List<DeletionResult> results = [];
+        foreach (
+            var entry in (await session.Client.Deletion.ListTrashAsync(session.Stopping)).Reverse()
+        )
+            results.Add(await session.Client.Deletion.PurgeAsync(entry.Resource, session.Stopping));
+
+        return new()
+        {
+            Resources = [.. results.SelectMany(result => result.Resources)],
+            Count = results.Sum(result => result.Count),
+            Bytes = results.Sum(result => result.Bytes),
+            Notes = [.. results.SelectMany(result => result.Notes).Distinct()],
+        };
+    }
+}

@@ -1,0 +1,101 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Grains.Datasets;
+
+internal sealed partial class DatasetGrain : ITrashableGrain
+{
+    public async Task TrashAsync(
+        int? version,
+        bool force,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        await CompletePendingAsync(cancellationToken);
+        if (
+            _state.Current.Versions.FirstOrDefault(each => each.Version == version) is not { } entry
+        )
+            return;
+
+        if (!force)
+            await RequireOnlyTrashedHoldersAsync(entry.Version, cancellationToken);
+
+        var state = _state.Current;
+        await _state.CommitAsync(
+            state with
+            {
+                Versions = [.. state.Versions.Except([entry])],
+                Trashed = [.. state.Trashed ?? [], entry],
+            }
+        );
+        await _catalog.PublishAsync(BuildCatalogChange);
+    }
+
+    public async Task RestoreAsync(int? version, string by, CancellationToken cancellationToken)
+    {
+        await CompletePendingAsync(cancellationToken);
+        var state = _state.Current;
+        if (state.Trashed?.FirstOrDefault(each => each.Version == version) is not { } entry)
+            return;
+
+        await _state.CommitAsync(
+            state with
+            {
+                Versions = [.. state.Versions.Append(entry).OrderBy(each => each.Version)],
+                Trashed = [.. state.Trashed.Except([entry])],
+            }
+        );
+        await _catalog.PublishAsync(BuildCatalogChange);
+    }
+
+    public async Task PurgeAsync(int? version, CancellationToken cancellationToken)
+    {
+        await CompletePendingAsync(cancellationToken);
+        var state = _state.Current;
+        if (state.Trashed?.FirstOrDefault(each => each.Version == version) is { } entry)
+        {
+            await _state.CommitAsync(
+                state with
+                {
+                    Trashed = [.. state.Trashed.Except([entry])],
+                    Deleting = [.. state.Deleting, entry.Version],
+                }
+            );
+            await CompleteDeletionsAsync(cancellationToken);
+        }
+        else if (version is null && state is { Versions: [], Trashed: [] })
+        {
+            // The version counter, the privacy budget and the protected columns must outlive the data.
+            await _state.CommitAsync(
+                state with
+                {
+                    Expectations = null,
+                    Commands = [],
+                    Trashed = null,
+                }
+            );
+        }
+    }
+
+    private async Task RequireOnlyTrashedHoldersAsync(
+        int version,
+        CancellationToken cancellationToken
+    )
+    {
+        var trash = ServiceProvider.GetRequiredService<TrashRows>();
+        foreach (var hold in _state.Current.Holds.Where(hold => hold.Version == version))
+        {
+            if (
+                ResourceRefs.OfHolder(hold.Holder) is not { } holder
+                || await trash.FindAsync(holder, cancellationToken) is null
+            )
+                throw new ConflictException(
+                    $"Dataset version {Name}@{version} is needed by {projects.DescribeHolder(Name, hold)}; nothing was deleted."
+                );
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Deletion.Planning;
+using OrleansMl.Services.Deletion.Rules;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Grains.Deletion;
+
+/// <summary>Registers deletion on a silo.</summary>
+public static class DeletionServiceCollectionExtensions
+{
+    /// <summary>Adds <see cref="IDeletions"/>, its rules and its periodic sweep. Call it after adding the silo and its call guard.</summary>
+    public static IServiceCollection AddOrleansMlDeletion(this IServiceCollection services)
+    {
+        services.AddCheckedOptions<DeletionOptions>(DeletionOptions.Section);
+        services.AddSingleton(provider =>
+            provider.GetRequiredService<IGrainFactory>().GetGrain<IDeletions>(DeletionGrain.Key)
+        );
+        services.AddSingleton<IIncomingGrainCallFilter, ClientDeletionFilter>();
+        services.AddHostedService<DeletionSweeper>();
+
+        services.AddSingleton<DeletionLock>();
+        services.AddSingleton<DeletionCommands>();
+        services.AddSingleton<DeletionSweep>();
+        services.AddSingleton<DeletionPlanner>();
+        services.AddSingleton<RetentionPlanner>();
+        services.AddSingleton<RetentionSettings>();
+        services.AddSingleton<ResourceUsers>();
+        services.AddSingleton<TrashBin>();
+        services.AddSingleton<TrashRows>();
+        services.AddSingleton<LineageStubs>();
+        services.AddSingleton<ModelCleanup>();
+
+        // A project's resources are deleted in this order, and restored in reverse.
+        services.AddSingleton<DeletionRule, ProjectRule>();
+        services.AddSingleton<DeletionRule, FlowRule>();
+        services.AddSingleton<DeletionRule, ScheduleRule>();
+        services.AddSingleton<DeletionRule, TaskRule>();
+        services.AddSingleton<DeletionRule, FederatedJobRule>();
+        services.AddSingleton<DeletionRule, JobRule>();
+        services.AddSingleton<DeletionRule, RunRule>();
+        services.AddSingleton<DeletionRule, LabelingRule>();
+        services.AddSingleton<DeletionRule, FeatureViewRule>();
+        services.AddSingleton<DeletionRule, ModelRule>();
+        services.AddSingleton<DeletionRule, DatasetRule>();
+        services.AddSingleton<DeletionRule, TopicRule>();
+        services.AddSingleton<DeletionRule, TrackedRunRule>();
+        services.AddSingleton<DeletionRule, ExperimentRule>();
+        return services;
+    }
+}

@@ -1,0 +1,76 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Labeling;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
+
+namespace OrleansMl.Services.Deletion;
+
+/// <summary>
+/// Sends the deletions that Orleans clients request from a resource's grain through <see cref="IDeletions"/>. The grains' own methods
+/// delete permanently; they remain for upgrades and for datasets that prune themselves.
+/// </summary>
+internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomingGrainCallFilter
+{
+    public Task Invoke(IIncomingGrainCallContext context) =>
+        context.Grain is IDatasetGrain or IFeatureViewGrain or ILabelingGrain
+        && context.MethodName == nameof(IDatasetGrain.DeleteAsync)
+        && IsFromClient(context)
+            ? DeleteAsync(context)
+            : context.Invoke();
+
+    // Without authentication there are no notes. A silo's own services call through its hosted client.
+    private static bool IsFromClient(IIncomingGrainCallContext context) =>
+        ChangeNotes.IsClients
+        || (
+            context.SourceId is { } source
+            && source.IsClient()
+            && !$"{source.Key}".StartsWith("hosted-", StringComparison.Ordinal)
+        );
+
+    private async Task DeleteAsync(IIncomingGrainCallContext context)
+    {
+        if (
+            !await services
+                .GetRequiredService<IClusterUpgrade>()
+                .KnowsAsync(IClusterUpgrade.Since030, CancellationToken.None)
+        )
+        {
+            await context.Invoke();
+            return;
+        }
+
+        var name = $"{context.TargetId.Key}";
+        ResourceRef resource = context.Grain switch
+        {
+            IDatasetGrain => new(
+                DeletionKinds.Dataset,
+                context.Request.GetArgument(0) is int version ? $"{name}@{version}" : name
+            ),
+            IFeatureViewGrain => new(DeletionKinds.FeatureView, name),
+            _ => new(DeletionKinds.Labeling, name),
+        };
+
+        try
+        {
+            using var reentrancy = RequestContext.AllowCallChainReentrancy();
+            await services
+                .GetRequiredService<IDeletions>()
+                .DeleteAsync(
+                    resource,
+                    new(),
+                    ChangeNotes.CallerOr("local"),
+                    CancellationToken.None
+                );
+            context.Response = Orleans.Serialization.Invocation.Response.Completed;
+        }
+        catch (NotFoundException)
+        {
+            // The grain decides whether deleting nothing is an error.
+            await context.Invoke();
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Services.Deletion.Planning;
+
+/// <summary>Caches what one operation reads about the cluster, so that planning many resources reads each list once. Not thread-safe.</summary>
+internal sealed class ClusterScan(ICatalog catalog, CancellationToken cancellationToken)
+{
+    private readonly Dictionary<(Type, string), object?> _cached = [];
+
+    public CancellationToken Token => cancellationToken;
+
+    public async Task<T> OnceAsync<T>(string key, Func<Task<T>> read)
+    {
+        if (!_cached.TryGetValue((typeof(T), key), out var value))
+            _cached[(typeof(T), key)] = value = await read();
+
+        return (T)value!;
+    }
+
+    /// <summary>Returns the summaries of a catalogue kind, newest first.</summary>
+    public Task<IReadOnlyList<T>> ReadAsync<T>(string kind, string prefix = "") =>
+        OnceAsync($"{kind} {prefix}", () => catalog.ReadAllAsync<T>(new(kind, [], prefix), Token));
+
+    /// <summary>Returns the summaries of the runs, jobs or tasks that have not ended.</summary>
+    public Task<IReadOnlyList<T>> ReadActiveAsync<T>(string kind) =>
+        OnceAsync(
+            kind,
+            () =>
+                catalog.ReadAllAsync<T>(
+                    new(kind, ["Queued", "Preparing", "Running", "Paused", "Registering"]),
+                    Token
+                )
+        );
+
+    /// <summary>Lists the rows of a catalogue kind as resources that never expire.</summary>
+    public async Task<IEnumerable<ListedResource>> ListAsync(string catalogKind, string kind) =>
+        (await catalog.ListAllAsync(new(catalogKind, []), Token)).Select(row => new ListedResource(
+            new(kind, row.Key),
+            row.CreatedAt
+        ));
+
+    /// <summary>Lists the tasks of some kinds that are about a model or dataset, or about one version.</summary>
+    public async Task<IEnumerable<ResourceRef>> FindTasksAsync(ResourceRef subject, string[] kinds)
+    {
+        var tasks = await OnceAsync(
+            "subjects",
+            async () =>
+                (await ReadAsync<WorkSummary>(CatalogKinds.Work)).ToLookup(task => task.Subject)
+        );
+        return tasks[subject.Name]
+            .Where(task => kinds.Contains(task.Kind))
+            .Select(task => new ResourceRef(DeletionKinds.Task, task.Id));
+    }
+}

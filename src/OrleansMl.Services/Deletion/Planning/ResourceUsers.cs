@@ -1,0 +1,302 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Flows;
+using OrleansMl.Contracts.Labeling;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Search;
+using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Trust;
+using OrleansMl.Services.Features;
+using OrleansMl.Services.Serving.Traffic;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Deletion.Planning;
+
+/// <summary>Finds the definitions and running jobs, in all projects, that refer to a resource.</summary>
+internal sealed partial class ResourceUsers(
+    IGrainFactory grains,
+    IConsumerGroups groups,
+    IProjects projects,
+    IEnumerable<WorkKind> kinds
+)
+{
+    /// <param name="resource">The resource or version.</param>
+    /// <param name="scan">The cache.</param>
+    /// <param name="resolve">Returns the version that an alias or the empty reference leads to.</param>
+    public async Task<IEnumerable<Dependent>> FindAsync(
+        ResourceRef resource,
+        ClusterScan scan,
+        Func<string, int>? resolve = null
+    )
+    {
+        var (kind, name, version) = (
+            ResourceRefs.AccessKinds[resource.Kind],
+            resource.Whole().Name,
+            resource.Version()
+        );
+        var usages = await scan.OnceAsync(
+            "usages",
+            () =>
+                ListPipelinesAsync(scan)
+                    .Concat(ListViewsAsync(scan))
+                    .Concat(ListAutomationAsync(scan))
+                    .Concat(ListJobsAsync(scan))
+                    .Concat(ListTasksAsync(scan))
+                    .ToLookupAsync(usage => usage.Name, cancellationToken: scan.Token)
+                    .AsTask()
+        );
+
+        return from usage in usages[name]
+            where
+                (usage.Kind ?? kind) == kind
+                && projects.MayRead(usage.User.Resource!.ProjectIn(projects), kind, name)
+            where version is null || (!usage.IsWrite && NumberOf(usage.Reference) == version)
+            select usage.User;
+
+        int? NumberOf(string reference) =>
+            int.TryParse(reference, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : resolve?.Invoke(reference);
+    }
+
+    /// <summary>Lists the versions that a model's traffic policy sends requests to.</summary>
+    public Task<List<int>> ListRoutedAsync(ModelSnapshot model, ClusterScan scan) =>
+        scan.OnceAsync<List<int>>(
+            $"routed {model.Name}",
+            async () =>
+            {
+                if ((await GetPolicyAsync(model.Name, scan)).Traffic is null)
+                    return [];
+
+                var routing = await grains
+                    .GetGrain<IModelTrafficGrain>(model.Name)
+                    .GetRoutingAsync(scan.Token);
+                return TrafficPlan.Create(model, routing) is { } plan
+                    ? [.. plan.Versions, plan.Shadow ?? 0]
+                    : [];
+            }
+        );
+
+    public Task<ServingPolicy> GetPolicyAsync(string model, ClusterScan scan) =>
+        scan.OnceAsync(
+            model,
+            async () =>
+                (await grains.GetGrain<IModelServingGrain>(model).GetAsync(scan.Token)).Policy
+        );
+
+    // Pipelines keep all their versions, so only the newest and those that an alias or a traffic policy names count.
+    private async IAsyncEnumerable<ResourceUsage> ListPipelinesAsync(ClusterScan scan)
+    {
+        foreach (var summary in await scan.ReadAsync<ModelSummary>(CatalogKinds.Model))
+        {
+            var grain = grains.GetGrain<IModelGrain>(summary.Name);
+            if (!summary.IsPipeline || await grain.GetAsync(scan.Token) is not { } pipeline)
+                continue;
+
+            foreach (
+                var number in pipeline
+                    .Aliases.Values.Append(pipeline.LatestVersion)
+                    .Union(await ListRoutedAsync(pipeline, scan))
+            )
+            {
+                if (
+                    await grain.GetVersionAsync(number, scan.Token)
+                        is not { Pipeline: { } text } saved
+                    || !PipelineDocument.TryParse(text, out var document, out _)
+                )
+                    continue;
+
+                var user = new Dependent(
+                    $"pipeline '{saved.Id}'",
+                    new(DeletionKinds.Model, $"{saved.Id}")
+                );
+                foreach (var model in document.Models)
+                    yield return new(user, ResourceKind.Model, $"{model}");
+            }
+        }
+    }
+
+    // A view keeps an older version only if something was derived from it, so all its versions count.
+    private async IAsyncEnumerable<ResourceUsage> ListViewsAsync(ClusterScan scan)
+    {
+        foreach (var summary in await scan.ReadAsync<FeatureViewSummary>(CatalogKinds.FeatureView))
+        {
+            var grain = grains.GetGrain<IFeatureViewGrain>(summary.Name);
+            foreach (var number in (await grain.GetAsync(null, scan.Token))?.Versions ?? [])
+            {
+                if (
+                    (await grain.GetAsync(number, scan.Token))?.Source.Split(' ')
+                    is not [var type, var source]
+                )
+                    continue;
+
+                var user = new Dependent(
+                    $"feature view '{summary.Name}@{number}'",
+                    new(DeletionKinds.FeatureView, summary.Name)
+                );
+                yield return type switch
+                {
+                    "model" => new(user, ResourceKind.Model, source),
+                    "view" => new(user, ResourceKind.FeatureView, source),
+                    "topic" => new(user, ResourceKind.Topic, source),
+                    _ => Following(user, ResourceKind.Dataset, source),
+                };
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<ResourceUsage> ListAutomationAsync(ClusterScan scan)
+    {
+        foreach (
+            var schedule in await scan.ReadAsync<BatchScheduleSummary>(CatalogKinds.BatchSchedule)
+        )
+        {
+            var (user, batch) = (UserOf(DeletionKinds.Schedule, schedule.Name), schedule.Batch);
+            yield return new(user, ResourceKind.Model, $"{batch.Model}@{batch.Reference}");
+            yield return Following(
+                user,
+                ResourceKind.Dataset,
+                $"{batch.Dataset}@{batch.DatasetVersion}"
+            );
+        }
+
+        foreach (var labeling in await scan.ReadAsync<LabelingSummary>(CatalogKinds.Labeling))
+        {
+            var saved = await grains
+                .GetGrain<ILabelingGrain>(labeling.Name)
+                .GetAsync(null, scan.Token);
+            foreach (var name in FindNames(saved?.Document))
+                yield return Following(
+                    UserOf(DeletionKinds.Labeling, labeling.Name),
+                    kind: null,
+                    name
+                );
+        }
+
+        foreach (var flow in await scan.ReadAsync<FlowSummary>(CatalogKinds.Flow))
+        {
+            var saved = await grains.GetGrain<IFlowGrain>(flow.Name).GetAsync(scan.Token);
+            foreach (var name in FindNames(saved?.Document))
+                yield return Following(UserOf(DeletionKinds.Flow, flow.Name), kind: null, name);
+        }
+
+        foreach (var group in await groups.ListAsync(topic: null, scan.Token))
+        {
+            if (group.Subscription is { } subscription)
+                yield return new(
+                    new(
+                        $"subscription '{group.Group}' of topic '{group.Topic}'",
+                        new(DeletionKinds.Topic, group.Topic)
+                    ),
+                    ResourceKind.Model,
+                    $"{subscription.Model}@{subscription.Version}"
+                );
+        }
+    }
+
+    // The datasets of these jobs are protected by holds.
+    private async IAsyncEnumerable<ResourceUsage> ListJobsAsync(ClusterScan scan)
+    {
+        foreach (
+            var job in await scan.ReadActiveAsync<InferenceJobSummary>(CatalogKinds.InferenceJob)
+        )
+            yield return new(UserOf(DeletionKinds.Job, job.Id), ResourceKind.Model, $"{job.Model}");
+
+        foreach (
+            var run in await scan.ReadActiveAsync<TrainingRunSummary>(CatalogKinds.TrainingRun)
+        )
+        {
+            var user = UserOf(DeletionKinds.Run, run.Id.Value);
+            yield return new(user, ResourceKind.Model, run.Model) { IsWrite = true };
+
+            var spec = (
+                await grains.GetGrain<ITrainingRunGrain>(run.Id.Value).GetAsync(scan.Token)
+            )?.Spec;
+            if (spec?.Start is { } start)
+                yield return new(user, ResourceKind.Model, $"{start.Version}");
+            if (spec?.Topic is { } topic)
+                yield return new(user, ResourceKind.Topic, topic);
+            foreach (var encoder in spec?.Encoders ?? [])
+                yield return new(user, ResourceKind.Model, $"{encoder.Version}");
+        }
+
+        foreach (
+            var job in await scan.ReadActiveAsync<FederatedJobSummary>(CatalogKinds.FederatedJob)
+        )
+        {
+            var user = UserOf(DeletionKinds.FederatedJob, job.Name);
+            yield return new(user, ResourceKind.Model, job.Model) { IsWrite = true };
+
+            var current = await grains.GetGrain<IFederatedJobGrain>(job.Name).GetAsync(scan.Token);
+            foreach (
+                var version in new[]
+                {
+                    current?.Spec.Model.Start,
+                    current?.Version,
+                }.OfType<ModelVersionId>()
+            )
+                yield return new(user, ResourceKind.Model, $"{version}");
+        }
+    }
+
+    private async IAsyncEnumerable<ResourceUsage> ListTasksAsync(ClusterScan scan)
+    {
+        foreach (var summary in await scan.ReadActiveAsync<WorkSummary>(CatalogKinds.Work))
+        {
+            // Publishing runs in the background and skips deleted views. A trial uses what its search uses.
+            if (
+                summary.Kind is PublishWork.Kind or TrialDocument.Kind
+                || await grains.GetGrain<IWorkGrain>(summary.Id).GetAsync(scan.Token)
+                    is not { EndedAt: null } task
+            )
+                continue;
+
+            var user = UserOf(DeletionKinds.Task, task.Id);
+            foreach (
+                var use in kinds
+                    .Where(kind => kind.Name == summary.Kind)
+                    .SelectMany(kind => kind.GetUses(task.Spec.Document, []))
+            )
+                yield return new(user, use.Kind, use.Name) { IsWrite = use.IsWrite };
+
+            // The checkpoint has the versions that the task resolved or produced.
+            foreach (
+                var name in FindNames($"{task.Subject} {task.Spec.Document} {task.Checkpoint}")
+                    .Where(name => name.Contains('@'))
+            )
+                yield return new(user, Kind: null, name);
+        }
+    }
+
+    /// <summary>Returns a usage that blocks only if it names a version. Otherwise the user follows whatever has the name next.</summary>
+    private static ResourceUsage Following(Dependent user, ResourceKind? kind, string target) =>
+        new(
+            user with
+            {
+                IsBlocking = target.Split('@') is [_, [>= '0' and <= '9', ..]],
+            },
+            kind,
+            target
+        );
+
+    private static Dependent UserOf(string kind, string name) => new(new ResourceRef(kind, name));
+
+    private static IEnumerable<string> FindNames(string? document) =>
+        NameWithVersion().Matches(document ?? "").Select(match => match.Value).Distinct();
+
+    [GeneratedRegex("[a-z0-9][a-z0-9._-]*(@[a-z0-9_-]+)?", RegexOptions.ExplicitCapture, 5_000)]
+    private static partial Regex NameWithVersion();
+}

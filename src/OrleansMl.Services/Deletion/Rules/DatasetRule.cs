@@ -1,0 +1,161 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Deletion.Planning;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Services.Deletion.Rules;
+
+internal sealed class DatasetRule(
+    IGrainFactory grains,
+    ResourceUsers users,
+    TrashRows trash,
+    Derivations derivations,
+    LineageStubs stubs
+) : GrainRule<IDatasetGrain>(DeletionKinds.Dataset, grains)
+{
+    /// <summary>The kinds of tasks that are deleted with the dataset version that they are about.</summary>
+    public static readonly string[] TaskKinds = [ImportWork.Kind, ValidateWork.Kind];
+
+    public override Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
+        scan.ListAsync(CatalogKinds.Dataset, Kind);
+
+    public override async Task<IEnumerable<ListedResource>> ListVersionsAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    )
+    {
+        List<ListedResource> listed = [];
+        foreach (var version in (await GetAsync(resource, scan))?.Versions ?? [])
+        {
+            // The lineage is much smaller than the manifest, but versions of release 0.1.0 may have none.
+            var createdAt =
+                (await stubs.FindAsync(NodeOf(resource.At(version)), scan.Token))?.At
+                ?? (await GrainOf(resource).GetPublicVersionAsync(version, scan.Token))?.CreatedAt;
+            if (createdAt is { } at)
+                listed.Add(new(resource.At(version), at, resource.Name, resource));
+        }
+
+        return listed;
+    }
+
+    public override async Task<ResourceDescription?> DescribeAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    )
+    {
+        if (await GetAsync(resource, scan) is not { Versions: [_, ..] } dataset)
+            return null;
+
+        var description = new ResourceDescription
+        {
+            Attachments = [.. await scan.FindTasksAsync(resource, TaskKinds)],
+            Dependents = [.. await users.FindAsync(resource, scan, _ => dataset.LatestVersion)],
+            HidesSize = dataset.Privacy is { IsPrivate: true },
+        };
+        if (resource.Version() is not { } version)
+            return description with { Parts = [.. dataset.Versions.Select(resource.At)] };
+        if (!dataset.Versions.Contains(version))
+            return null;
+
+        var holds = dataset.Holds.Where(hold => hold.Version == version).ToList();
+        return description with
+        {
+            Dependents =
+            [
+                .. await FindDependentsAsync(resource, holds, scan),
+                .. description.Dependents,
+            ],
+
+            // A model in the trash needs its data again when it is restored. Versions after the latest are blocked and await a decision.
+            IsRetained = holds.Count > 0 || version >= dataset.LatestVersion,
+            Notes =
+                version < dataset.LatestVersion
+                    ? ["Versions that were appended to this one keep its rows."]
+                    : [],
+        };
+    }
+
+    public override Task<bool> IsReplacedAsync(ResourceRef resource, ClusterScan scan) =>
+        Task.FromResult(false);
+
+    public override Task<IReadOnlyList<string>> ListOwnersAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyList<string>>([$"dataset/{resource.Name}"]);
+
+    public override async Task TrashAsync(
+        ResourceRef resource,
+        bool force,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        await base.TrashAsync(resource, force, by, cancellationToken);
+        await stubs.MarkAsync(NodeOf(resource), isDeleted: true, cancellationToken);
+    }
+
+    public override async Task RestoreAsync(
+        ResourceRef resource,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        await base.RestoreAsync(resource, by, cancellationToken);
+        await stubs.MarkAsync(NodeOf(resource), isDeleted: false, cancellationToken);
+    }
+
+    public override async Task PurgeAsync(ResourceRef resource, CancellationToken cancellationToken)
+    {
+        await base.PurgeAsync(resource, cancellationToken);
+        await stubs.PurgeAsync(NodeOf(resource), cancellationToken);
+    }
+
+    private async Task<List<Dependent>> FindDependentsAsync(
+        ResourceRef version,
+        List<DatasetHold> holds,
+        ClusterScan scan
+    )
+    {
+        List<Dependent> dependents = [];
+        foreach (var hold in holds)
+        {
+            var holder = ResourceRefs.OfHolder(hold.Holder);
+            var isTrashed =
+                holder is { Kind: DeletionKinds.Model }
+                && await trash.FindAsync(holder, scan.Token) is not null;
+            dependents.Add(
+                new(isTrashed ? $"{hold.Holder} (in the trash)" : hold.Holder, holder, !isTrashed)
+            );
+        }
+
+        foreach (var model in await scan.ReadAsync<ModelSummary>(CatalogKinds.Model))
+        {
+            if (
+                $"{(await users.GetPolicyAsync(model.Name, scan)).Watch?.Reference}" == version.Name
+            )
+                dependents.Add(
+                    new(
+                        $"the drift monitoring of model '{model.Name}'",
+                        new(DeletionKinds.Model, model.Name)
+                    )
+                );
+        }
+
+        foreach (var step in await derivations.FindUsesAsync(NodeOf(version), scan.Token))
+        {
+            if (step.DeletedAt is null && step.Made.Split('/') is ["data", var derived])
+                dependents.Add(new(new ResourceRef(Kind, derived)) { IsBlocking = false });
+        }
+
+        return dependents;
+    }
+
+    private Task<DatasetSnapshot?> GetAsync(ResourceRef resource, ClusterScan scan) =>
+        scan.OnceAsync(resource.Whole().Name, () => GrainOf(resource).GetAsync(scan.Token));
+
+    private static string NodeOf(ResourceRef version) => $"data/{version.Name}";
+}

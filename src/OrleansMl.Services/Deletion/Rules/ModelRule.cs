@@ -1,0 +1,267 @@
+using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Quantization;
+using OrleansMl.Core.Registry;
+using OrleansMl.Core.Reports;
+using OrleansMl.Services.Comparing;
+using OrleansMl.Services.Deletion.Planning;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Services.Deletion.Rules;
+
+/// <summary>A version takes along its training run, which holds the same files, and the tasks that evaluated it.</summary>
+internal sealed class ModelRule(
+    IGrainFactory grains,
+    ResourceUsers users,
+    IRegistryStore registry,
+    IResourceRows rows,
+    Derivations derivations,
+    LineageStubs stubs,
+    ModelCleanup cleanup
+) : GrainRule<IModelGrain>(DeletionKinds.Model, grains)
+{
+    /// <summary>The kinds of tasks that are deleted with the model version that they are about.</summary>
+    public static readonly string[] TaskKinds =
+    [
+        ReportDocument.Kind,
+        EvaluateWork.Kind,
+        PromoteWork.Kind,
+        QuantizeDocument.Kind,
+    ];
+
+    // A model that an MLflow client created has no catalogue row until it has a version.
+    public override async Task<IEnumerable<ListedResource>> ListAsync(ClusterScan scan) =>
+        (await scan.ListAsync(CatalogKinds.Model, Kind)).UnionBy(
+            (await registry.ListAsync(scan.Token)).Select(model => new ListedResource(
+                new(Kind, model.Model),
+                CreatedAt: default
+            )),
+            each => each.Resource
+        );
+
+    public override async Task<IEnumerable<ListedResource>> ListVersionsAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    )
+    {
+        var served = (await ListServedAsync(resource, scan)).Select(each =>
+            (each.Id.Version, each.CreatedAt)
+        );
+        var stored = (await ListRegisteredAsync(resource, scan)).Select(each =>
+            (each.Version, CreatedAt: DateTimeOffset.FromUnixTimeMilliseconds(each.CreatedAt))
+        );
+        return served
+            .UnionBy(stored, each => each.Version)
+            .Select(each => new ListedResource(
+                resource.At(each.Version),
+                each.CreatedAt,
+                resource.Name,
+                resource
+            ));
+    }
+
+    public override async Task<ResourceDescription?> DescribeAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    )
+    {
+        var model = await scan.OnceAsync(
+            resource.Whole().Name,
+            () => GrainOf(resource).GetAsync(scan.Token)
+        );
+        if (resource.Version() is { } version)
+            return model?.HasVersion(version) == true
+                ? await DescribeVersionAsync(resource, model, version, scan)
+                : null;
+        if (model is null)
+            return await registry.FindAsync(resource.Name, scan.Token) is null ? null : new();
+
+        // The served version goes last and is restored first, so that its requests never reach another version.
+        var runs = (await scan.ReadAsync<TrainingRunSummary>(CatalogKinds.TrainingRun)).Where(run =>
+            run.Model == model.Name && !model.HasVersion(run.Version?.Version ?? 0)
+        );
+        return new()
+        {
+            Parts =
+            [
+                .. model.Versions().OrderBy(each => each == Resolve(model, "")).Select(resource.At),
+            ],
+            Attachments =
+            [
+                .. runs.Select(run => new ResourceRef(DeletionKinds.Run, run.Id.Value)),
+                .. await scan.FindTasksAsync(resource, TaskKinds),
+            ],
+            Dependents = [.. await users.FindAsync(resource, scan)],
+            Notes = (await users.ListRoutedAsync(model, scan)).Exists(model.HasVersion)
+                ? [ModelCleanup.TrafficNote]
+                : [],
+        };
+    }
+
+    public override Task<bool> IsReplacedAsync(ResourceRef resource, ClusterScan scan) =>
+        Task.FromResult(false);
+
+    public override async Task<IReadOnlyList<string>> ListOwnersAsync(
+        ResourceRef resource,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            $"model/{resource.Name}",
+            $"report/{resource.Name}",
+            .. await rows.ListFileOwnersAsync(resource, cancellationToken),
+        ];
+
+    public override async Task TrashAsync(
+        ResourceRef resource,
+        bool force,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        if (force && resource.Version() is { } version)
+            await cleanup.StopTrafficAsync(
+                new(resource.Whole().Name, version),
+                by,
+                cancellationToken
+            );
+
+        await base.TrashAsync(resource, force, by, cancellationToken);
+        await rows.TrashAsync(resource, cancellationToken);
+        await stubs.MarkAsync(resource.Key(), isDeleted: true, cancellationToken);
+    }
+
+    public override async Task RestoreAsync(
+        ResourceRef resource,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        await base.RestoreAsync(resource, by, cancellationToken);
+        await rows.RestoreAsync(resource, cancellationToken);
+        await stubs.MarkAsync(resource.Key(), isDeleted: false, cancellationToken);
+    }
+
+    public override async Task PurgeAsync(ResourceRef resource, CancellationToken cancellationToken)
+    {
+        var name = resource.Whole().Name;
+        await base.PurgeAsync(resource, cancellationToken);
+        await rows.PurgeAsync(resource, cancellationToken);
+
+        if (resource.Version() is { } version)
+        {
+            await cleanup.PurgeVersionAsync(new(name, version), cancellationToken);
+            await stubs.PurgeAsync(resource.Key(), cancellationToken);
+        }
+
+        if (
+            await Grains.GetGrain<ITrashableModelGrain>(name).IsEmptyAsync(cancellationToken)
+            && await registry.FindAsync(name, cancellationToken) is null
+        )
+            await cleanup.PurgeModelAsync(name, cancellationToken);
+    }
+
+    private async Task<ResourceDescription> DescribeVersionAsync(
+        ResourceRef resource,
+        ModelSnapshot model,
+        int version,
+        ClusterScan scan
+    )
+    {
+        List<string> notes = [];
+        List<Dependent> dependents =
+        [
+            .. model
+                .Aliases.Where(alias => alias.Value == version)
+                .Select(alias => new Dependent($"the alias '{alias.Key}' of {resource.Name}")),
+        ];
+        dependents.AddRange(
+            await users.FindAsync(resource, scan, reference => Resolve(model, reference))
+        );
+        dependents.AddRange(await FindDerivedAsync(resource, scan));
+        if ((await users.ListRoutedAsync(model, scan)).Contains(version))
+        {
+            dependents.Add(new($"the traffic policy of '{model.Name}'"));
+            notes.Add(ModelCleanup.TrafficNote);
+        }
+
+        if (Resolve(model, "") == version)
+            notes.Add(
+                model.Versions().LastOrDefault(each => each != version && model.IsServable(each))
+                    is > 0
+                        and var next
+                    ? $"Without {resource.Name}, requests that name no version go to version {next}."
+                    : $"Without {resource.Name}, the model serves no requests."
+            );
+
+        List<ResourceRef> attachments = [.. await scan.FindTasksAsync(resource, TaskKinds)];
+        if (
+            (await ListServedAsync(resource, scan))
+                .FirstOrDefault(each => each.Id.Version == version)
+                ?.Run is
+            { } run
+        )
+            attachments.Add(new(DeletionKinds.Run, run.Value));
+
+        return new()
+        {
+            Attachments = attachments,
+            Dependents = dependents,
+            Notes = notes,
+            Obstacle =
+                model.Review.IsRequired && Resolve(model, PromotionPolicy.ChampionAlias) == version
+                    ? $"{model.Name} requires approval, so its champion, version {version}, can't be deleted. Approve another version first, or stop requiring approval."
+                    : null,
+            IsRetained = await IsRetainedAsync(resource, model, version, scan),
+            UsedUntil = model.History.FirstOrDefault(change => change.From == version)?.At,
+        };
+    }
+
+    private async Task<bool> IsRetainedAsync(
+        ResourceRef resource,
+        ModelSnapshot model,
+        int version,
+        ClusterScan scan
+    ) =>
+        version == model.LatestVersion
+        || version == model.Shared
+        || version == model.StoredVersions?.Keys.DefaultIfEmpty().Max()
+        || model.StageOf(version) == VersionStage.Candidate
+        || (await ListRegisteredAsync(resource, scan)).Any(each =>
+            each.Version == version && each.Stage is "Staging" or "Production"
+        );
+
+    private async Task<IEnumerable<Dependent>> FindDerivedAsync(
+        ResourceRef version,
+        ClusterScan scan
+    ) =>
+        from step in await derivations.FindUsesAsync(version.Key(), scan.Token)
+        let derived = ResourceRefs.OfHolder(step.Made)
+        where step.DeletedAt is null && derived?.Kind == Kind
+        select new Dependent(derived) { IsBlocking = false };
+
+    private static Task<IReadOnlyList<ModelVersionSummary>> ListServedAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    ) =>
+        scan.ReadAsync<ModelVersionSummary>(CatalogKinds.ModelVersion, $"{resource.Whole().Name}@");
+
+    private Task<IReadOnlyList<RegisteredVersionRecord>> ListRegisteredAsync(
+        ResourceRef resource,
+        ClusterScan scan
+    ) =>
+        scan.OnceAsync(
+            resource.Whole().Name,
+            () => registry.ListVersionsAsync([resource.Whole().Name], scan.Token)
+        );
+
+    /// <summary>Returns the version that a reference leads to; 0 for an alias that is not set.</summary>
+    private static int Resolve(ModelSnapshot model, string reference) =>
+        reference is "" or "latest"
+            ? ModelRoutes.NumberOf(model, reference)
+            : model.Aliases.GetValueOrDefault(reference);
+}

@@ -1,0 +1,145 @@
+using System.Text.Json;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Lineage;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Services.Lineage;
+
+/// <summary>Marks deleted resources in the lineage, and reduces purged ones to stubs. Every call is idempotent.</summary>
+internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, TimeProvider time)
+{
+    public static bool IsPurged(Derivation step) => step is { DeletedAt: not null, Hash: "" };
+
+    /// <summary>Returns the step that produced a node.</summary>
+    public Task<Derivation?> FindAsync(string node, CancellationToken cancellationToken) =>
+        FindAsync(node, node, cancellationToken);
+
+    public async Task MarkAsync(string node, bool isDeleted, CancellationToken cancellationToken)
+    {
+        if (await FindAsync(node, cancellationToken) is { } step && !IsPurged(step))
+            await derivations.RecordAsync(
+                step with
+                {
+                    DeletedAt = isDeleted ? time.GetUtcNow() : null,
+                },
+                cancellationToken
+            );
+    }
+
+    /// <summary>Keeps the node's own row, and the rows that can still connect resources that exist.</summary>
+    public async Task PurgeAsync(string node, CancellationToken cancellationToken)
+    {
+        if (await FindAsync(node, cancellationToken) is not { } step || IsPurged(step))
+            return;
+
+        // An inbox recognizes the files that it has imported by their sources, or else by the text and the inputs.
+        var stub = step with
+        {
+            DeletedAt = step.DeletedAt ?? time.GetUtcNow(),
+            Hash = "",
+        };
+        if (step.Sources is not null)
+            stub = stub with
+            {
+                Text = "",
+                Inputs =
+                [
+                    .. step.Inputs.Where(input =>
+                        !input.StartsWith("file/", StringComparison.Ordinal)
+                    ),
+                ],
+            };
+
+        foreach (var key in step.Inputs.Except(stub.Inputs).Append(step.Hash))
+            await RemoveAsync(key, node, cancellationToken);
+
+        foreach (var input in stub.Inputs)
+        {
+            if (
+                await FindAsync(input, cancellationToken) is { } source
+                && await IsUselessAsync(source, stub, cancellationToken)
+            )
+                await RemoveAsync(input, node, cancellationToken);
+            else
+                await WriteAsync(input, stub, cancellationToken);
+        }
+
+        foreach (var use in await derivations.FindUsesAsync(node, cancellationToken))
+        {
+            if (await IsUselessAsync(stub, use, cancellationToken))
+                await RemoveAsync(node, use.Made, cancellationToken);
+        }
+
+        await WriteAsync(node, stub, cancellationToken);
+    }
+
+    /// <summary>Removes the lineage of a deleted project, which a later project with its name must not see.</summary>
+    public async Task RemoveProjectAsync(string project, CancellationToken cancellationToken)
+    {
+        foreach (
+            var type in (string[])
+                ["data", "model", "feature", "labeling", "function", "manual-labels"]
+        )
+        {
+            var prefix = $"{type}/{project}.";
+            var steps = await catalog.ReadAllAsync<Derivation>(
+                new(CatalogKinds.Derivation, [], prefix),
+                cancellationToken
+            );
+            foreach (
+                var step in steps
+                    .Where(step => step.Made.StartsWith(prefix, StringComparison.Ordinal))
+                    .DistinctBy(step => step.Made)
+            )
+                await derivations.RemoveAsync(step, cancellationToken);
+        }
+    }
+
+    /// <summary>Checks whether the forward link between two stubs can go. Without this, each retraining would leave its links behind.</summary>
+    private async Task<bool> IsUselessAsync(
+        Derivation from,
+        Derivation to,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!IsPurged(from) || !IsPurged(to))
+            return false;
+
+        foreach (var input in from.Inputs)
+        {
+            if (await FindAsync(input, from.Made, cancellationToken) is not null)
+                return false;
+        }
+
+        return LineageNodeIds.ResourceOf(from.Made) == LineageNodeIds.ResourceOf(to.Made)
+            || !(await derivations.FindUsesAsync(to.Made, cancellationToken)).Any();
+    }
+
+    private async Task<Derivation?> FindAsync(
+        string from,
+        string made,
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await catalog.ReadAllAsync<Derivation>(
+                new(CatalogKinds.Derivation, [], $"{from} {made}"),
+                cancellationToken
+            )
+        ).FirstOrDefault(step => step.Made == made);
+
+    private Task WriteAsync(string from, Derivation stub, CancellationToken cancellationToken) =>
+        catalog.UpsertAsync(
+            new(
+                CatalogKinds.Derivation,
+                $"{from} {stub.Made}",
+                stub.Operation,
+                stub.At,
+                JsonSerializer.Serialize(stub, ContractsJson.Options)
+            ),
+            cancellationToken
+        );
+
+    private Task RemoveAsync(string from, string made, CancellationToken cancellationToken) =>
+        catalog.RemoveAsync(CatalogKinds.Derivation, $"{from} {made}", cancellationToken);
+}
