@@ -58,6 +58,7 @@ return await BenchCommand.RunAsync(
     {
         ["training"] = TrainingChild.Run,
         [GraphsChild.Name] = GraphsChild.Run,
+        [LocalStepChild.Name] = LocalStepChild.Run,
         [AggregationChild.Name] = AggregationChild.Run,
         [LoadCycles.Name] = LoadCycles.Run,
         ["serving-peer"] = ServingPeer.Run,

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Rounds;
@@ -9,7 +10,7 @@ using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Benchmarks.Federated;
 
-/// <summary>What a million idle devices cost in the database, how long it takes to draw a cohort among them, and to write a round's updates.</summary>
+/// <summary>Measures a device's training step, the SDKs' sizes, and the database's cost of a million devices, a cohort and a round's updates.</summary>
 internal static class DevicesBench
 {
     private const int Devices = 1_000_000;
@@ -19,8 +20,24 @@ internal static class DevicesBench
     private const int Updates = 100;
     private const int UpdateBytes = 31_400;
 
-    /// <summary>Runs on both databases.</summary>
-    public static async Task<BenchReport> RunAsync(
+    /// <summary>Runs all parts, or the one that <c>--only</c> selects.</summary>
+    public static Task<BenchReport> RunAsync(
+        BenchOptions options,
+        CancellationToken cancellationToken
+    ) =>
+        ReportsBench.RunPartsAsync(
+            new SortedDictionary<string, ReportsPart>(StringComparer.Ordinal)
+            {
+                ["bert"] = LocalStepPart.Bert.RunAsync,
+                ["cnn"] = LocalStepPart.Cnn.RunAsync,
+                ["registry"] = (_, _, _) => MeasureDatabasesAsync(options, cancellationToken),
+                ["sizes"] = SdkSizesPart.RunAsync,
+            },
+            options,
+            cancellationToken
+        );
+
+    private static async Task<IReadOnlyList<BenchRow>> MeasureDatabasesAsync(
         BenchOptions options,
         CancellationToken cancellationToken
     )
@@ -31,7 +48,7 @@ internal static class DevicesBench
             await using var database = await BenchDatabase.StartAsync(provider, cancellationToken);
             rows.AddRange(await MeasureAsync(database, provider, options, cancellationToken));
         }
-        return new BenchReport(BenchReport.DescribeMachine(), rows);
+        return rows;
     }
 
     private static async Task<IReadOnlyList<BenchRow>> MeasureAsync(

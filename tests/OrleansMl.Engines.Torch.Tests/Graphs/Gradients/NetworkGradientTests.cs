@@ -173,7 +173,10 @@ public sealed class NetworkGradientTests(ExportedCases cases)
                 data = pair.Value.detach().to(ScalarType.Float32).data<float>().ToArray(),
             }
         );
-        File.WriteAllText(Path.Combine(folder, "inputs.json"), JsonSerializer.Serialize(inputs));
+        File.WriteAllText(
+            Path.Combine(folder, "case.json"),
+            JsonSerializer.Serialize(new { inputs })
+        );
     }
 
     private static async Task<string> RunAsync(string program, string[] arguments)

@@ -383,11 +383,7 @@ public sealed class OperatorGradientTests : IDisposable
     private static GradientCase? LoadNodeTest(string folder)
     {
         var model = OnnxModel.Read(() => File.OpenRead(Path.Combine(folder, "model.onnx")));
-        if (
-            !BackendNodeTests.IsSupported(model)
-            || model.Graph.Node is not [var node]
-            || model.Graph.Output[0].Type() is not DataType.Float
-        )
+        if (!BackendNodeTests.IsSupported(model) || model.Graph.Node is not [var node])
             return null;
 
         var values = model
@@ -404,6 +400,22 @@ public sealed class OperatorGradientTests : IDisposable
                         )
                     )
             );
+
+        // The package has no FP32 tests of these operators.
+        if (node.OpType is "CumSum" or "Einsum" or "ReduceLogSumExp" or "Trilu")
+        {
+            var operands = model
+                .Graph.Input.Take(node.OpType == "Einsum" ? node.Input.Count : 1)
+                .ToList();
+            operands.ForEach(input =>
+                values[input.Name] = values[input.Name].to(ScalarType.Float32)
+            );
+            foreach (var value in operands.Concat(model.Graph.Output))
+                value.Type.TensorType.ElemType = (int)DataType.Float;
+        }
+        if (model.Graph.Output[0].Type() is not DataType.Float)
+            return null;
+
         var differentiable = node.OpType switch
         {
             "Dropout" or "Pad" or "Resize" or "Upsample" => 1,

@@ -2,8 +2,9 @@
 //
 // Usage: node run_in_browser.mjs NODE_MODULES STEPS FOLDER...
 //
-// Each folder has training.onnx and inputs.json ({name: {type, dims, data}}), and gets outputs.json ({name: data}) from the first run.
-// STEPS steps of SGD follow. The last line printed has the median milliseconds of a step for each folder.
+// Each folder has training.onnx and case.json: {inputs: {name: {type, dims, data}}, frozen: [files of external data]}.
+// The first run writes outputs.json, {name: data}, and STEPS steps of SGD follow.
+// The last line printed has the median milliseconds of a step for each folder.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
@@ -22,8 +23,9 @@ async function runAll(count, steps) {
 
   const milliseconds = [];
   for (let folder = 0; folder < count; folder++) {
-    const session = await ort.InferenceSession.create(`/${folder}/training.onnx`);
-    const inputs = await (await fetch(`/${folder}/inputs.json`)).json();
+    const { inputs, frozen = [] } = await (await fetch(`/${folder}/case.json`)).json();
+    const externalData = frozen.map((path) => ({ path, data: `/${folder}/${path}` }));
+    const session = await ort.InferenceSession.create(`/${folder}/training.onnx`, { externalData });
     const feeds = mapValues(inputs, ({ type, data, dims }) => new ort.Tensor(type, data, dims));
     const outputs = mapValues(await session.run(feeds), (tensor) => [...tensor.data]);
     await fetch(`/${folder}/outputs.json`, { method: "POST", body: JSON.stringify(outputs) });
