@@ -100,6 +100,10 @@ def plant_events(silo, client):
     call(silo, "PUT", "topics/visits/subscriptions/score", subscription)
     call(silo, "PUT", "topics/visits/groups/late", {"start": "earliest"})
 
+    call(silo, "PUT", "topics/trashed", {"partitions": 1})
+    call(silo, "POST", "topics/trashed/events", {"events": [{"id": PLANTED, "data": {}}]})
+    call(silo, "DELETE", "resources/topic/trashed")
+
     publish(silo, PLANTED, NEIGHBOUR, PLANTED, "c1")
     client.save_feature_view("recent", {"topic": "visits", "keys": ["customer"], "features": ["amount"]})
     publish(silo, PLANTED, amount=[])

@@ -103,4 +103,8 @@ public sealed record DatasetCommit
     /// </summary>
     [Id(70)]
     public IReadOnlyList<ImagePack>? ImagePacks { get; init; }
+
+    /// <summary>The <see cref="DatasetManifest.ErasedAt"/> that the version <see cref="AppendTo"/> had when it was read.</summary>
+    [Id(80)]
+    public DateTimeOffset? ParentErasedAt { get; init; }
 }

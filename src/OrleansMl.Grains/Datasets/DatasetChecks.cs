@@ -89,14 +89,7 @@ internal static class DatasetChecks
     /// <exception cref="InvalidInputException">The schemas differ.</exception>
     public static void CheckAppend(DatasetManifest parent, DatasetCommit commit)
     {
-        var rows = parent
-            .Shards.SkipLast(commit.Rewrites)
-            .Concat(commit.NewShards)
-            .Sum(shard => shard.Rows);
-        if (parent.ErasedAt is not null && commit.Statistics.Sum(split => split.Rows) != rows)
-            throw new ConflictException(
-                $"An erasure rewrote {parent.Id} while rows were being appended to it. Append them again."
-            );
+        CheckNotRewritten(parent, commit);
 
         if (
             commit.ParentShards is { } replaced
@@ -137,6 +130,15 @@ internal static class DatasetChecks
         if (bytes > maxBytes)
             throw new InvalidInputException(
                 $"dataset {manifest.Id}: the manifest, which lists the columns and data files, is too large. Its JSON takes {bytes} bytes, and the limit is {maxBytes} bytes. Import fewer columns, or re-import the whole dataset to merge its data files."
+            );
+    }
+
+    /// <exception cref="ConflictException">The commit was computed from files and statistics that an erasure has replaced.</exception>
+    public static void CheckNotRewritten(DatasetManifest? parent, DatasetCommit commit)
+    {
+        if (parent?.ErasedAt != commit.ParentErasedAt)
+            throw new ConflictException(
+                $"An erasure rewrote {parent?.Id} while the command was running; repeat the command."
             );
     }
 

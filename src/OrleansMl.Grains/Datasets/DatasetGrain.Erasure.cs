@@ -35,9 +35,15 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
             await VersionGrain(number).ReplaceAsync(manifest, cancellationToken);
 
         var state = _state.Current;
-        if (state.Versions.Any(IsOutdated))
+        if (state.Versions.Concat(state.Trashed ?? []).Any(IsOutdated))
         {
-            await _state.CommitAsync(state with { Versions = [.. state.Versions.Select(Update)] });
+            await _state.CommitAsync(
+                state with
+                {
+                    Versions = [.. state.Versions.Select(Update)],
+                    Trashed = state.Trashed?.Select(Update).ToList(),
+                }
+            );
             await _catalog.PublishAsync(BuildCatalogChange);
         }
 

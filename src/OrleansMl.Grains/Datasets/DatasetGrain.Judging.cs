@@ -111,6 +111,8 @@ internal sealed partial class DatasetGrain
                 $"Dataset '{Name}' changed while the command was running. Its newest version is now {LatestVersion}; repeat the command."
             );
 
+        DatasetChecks.CheckNotRewritten(await ReadVersionAsync(null, cancellationToken), commit);
+
         // Silos of release 0.2.0 would lose the verdicts of a pending commit, and the import version of shards.
         await upgrade.RequireAsync(
             IClusterUpgrade.Since020,

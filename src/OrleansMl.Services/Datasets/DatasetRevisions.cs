@@ -130,6 +130,7 @@ public sealed class DatasetRevisions(
         {
             CommandId = $"revision-{Guid.NewGuid():N}",
             AppendTo = current?.Id.Version,
+            ParentErasedAt = current?.ErasedAt,
             Revision = new DatasetRevision { Verdicts = verdicts },
             Schema = schema,
             NewShards =

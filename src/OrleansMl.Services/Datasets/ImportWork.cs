@@ -296,6 +296,7 @@ public sealed class ImportWork(
             IsImport = true,
             Origin = origin,
             AppendTo = parent?.Id.Version,
+            ParentErasedAt = parent?.ErasedAt,
             Schema = result.Schema,
             NewShards = result.Shards,
             ImagePacks = result.ImagePacks,

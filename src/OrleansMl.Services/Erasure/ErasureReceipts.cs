@@ -11,7 +11,7 @@ internal static class ErasureReceipts
         "Files that users' code wrote outside the cluster's storage, and the temporary files of running work.",
         "Log files and telemetry, whose error messages can quote a cell.",
         "Disks of silos that are offline, old object versions in S3, and freed disk blocks.",
-        "Values that are spelled differently, part of a longer identifier, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, and compression other than one level of gzip, ZIP or Parquet.",
+        "Values that are spelled differently, part of a longer identifier, in a numeric cell of someone else's row, shown in an image, or encoded: Base64, UTF-16, binary numbers outside tables, and compression other than one level of gzip, ZIP or Parquet.",
         "Aggregates such as metrics, monitoring histograms and features that were already joined to other rows, and outputs that carry no identifier, such as logged outcomes.",
         "The state of stateful models and cached responses, until they expire; manual labels of a labeling in the trash.",
         "What models learned from data that the cluster does not hold: imported and federated models, and expired events.",

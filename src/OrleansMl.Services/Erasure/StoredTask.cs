@@ -40,11 +40,12 @@ internal sealed partial record StoredTask(
     public static StoredTask? Parse(StoredState state, ErasureAttempt attempt)
     {
         var kind = Mentions.KindOf(state.Type);
-        if (
-            kind is not (DeletionKinds.Task or DeletionKinds.Run or DeletionKinds.Job)
-            || JsonNode.Parse(state.Json) is not { } root
-            || root["spec"] is not { } spec
-        )
+        if (kind is not (DeletionKinds.Task or DeletionKinds.Run or DeletionKinds.Job))
+            return null;
+
+        var stored = JsonNode.Parse(state.Json)!;
+        var root = stored["trashed"] ?? stored;
+        if (root["spec"] is not { } spec)
             return null;
 
         var course = root["course"] ?? root;

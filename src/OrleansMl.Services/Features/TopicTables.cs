@@ -150,6 +150,7 @@ public sealed class TopicTables(
             {
                 CommandId = Derivations.HashOf(["events", topic, $"{from}", $"{latest?.Id}"]),
                 AppendTo = latest?.Id.Version,
+                ParentErasedAt = latest?.ErasedAt,
                 Schema = latest is null
                     ? written.Schema
                     : DatasetSchemas.Append(latest, written.Schema),
@@ -256,6 +257,7 @@ public sealed class TopicTables(
             {
                 CommandId = Derivations.HashOf(["text", names, $"{latest.Id}"]),
                 AppendTo = latest.Id.Version,
+                ParentErasedAt = latest.ErasedAt,
                 Schema = schema,
                 NewShards = shards,
                 Rewrites = latest.Shards.Count,

@@ -80,6 +80,7 @@ internal sealed class PayloadCommits(
             // The rows name their calls, so that no two parts have the same bytes.
             CommandId = $"payloads/{written.Shard.Artifact.Hex}",
             AppendTo = parent?.Id.Version,
+            ParentErasedAt = parent?.ErasedAt,
             Schema = parent is null
                 ? written.Schema
                 : DatasetSchemas.Append(parent, written.Schema),

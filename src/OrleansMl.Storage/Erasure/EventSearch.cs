@@ -63,7 +63,7 @@ internal sealed class EventSearch(Database database, EventRows rows, string topi
             await connection.RunAsync(
                 $"""
                 UPDATE oml_event_partition SET bytes = bytes - coalesce((SELECT length(payload) FROM oml_event WHERE {AtPosition}), 0)
-                WHERE topic = @topic AND part = @part;
+                WHERE topic IN (@topic, '~' || @topic) AND part = @part;
                 DELETE FROM oml_event_id WHERE topic = @topic AND event_id = (SELECT event_id FROM oml_event WHERE {AtPosition});
                 DELETE FROM oml_event WHERE {AtPosition};
                 DELETE FROM oml_event_dead WHERE {AtPosition}

@@ -81,10 +81,11 @@ internal sealed class SqlDatabaseSearch(Database database, EventRows events) : I
             cancellationToken
         );
 
+    // A topic in the trash has a leading tilde, but its events do not.
     public async Task<IReadOnlyList<string>> ListTopicsAsync(CancellationToken cancellationToken) =>
         await database.QueryAsync(
             "list topics",
-            "SELECT topic FROM oml_topic UNION SELECT topic FROM oml_event_dead",
+            "SELECT ltrim(topic, '~') FROM oml_topic UNION SELECT topic FROM oml_event_dead",
             row => row.GetString(0),
             cancellationToken
         );

@@ -48,7 +48,9 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             _ => new("CAST(NULL AS text)"),
         };
 
-    /// <summary>Returns a resource's name. Lineage keys and audit subjects end in <c>kind/name</c>.</summary>
+    /// <summary>Returns a resource's name. Lineage keys and audit subjects end in <c>kind/name</c>, and a tilde marks the trash.</summary>
     public string? NameOf(string? resource) =>
-        Resource is "key" or "subject" ? resource?[(resource.LastIndexOf('/') + 1)..] : resource;
+        Resource is "key" or "subject"
+            ? resource?[(resource.LastIndexOf('/') + 1)..]
+            : resource?.TrimStart('~');
 }

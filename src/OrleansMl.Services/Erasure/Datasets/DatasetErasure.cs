@@ -60,7 +60,8 @@ internal sealed class DatasetErasure(
             }
         }
 
-        if (!hasColumn && attempt.State.Sources.Count == 0)
+        var isFirstRequest = attempt.Record.Id == attempt.State.Receipt.Id;
+        if (isFirstRequest && !hasColumn && attempt.State.Sources.Count == 0)
             attempt.Report(
                 new(
                     "column",
