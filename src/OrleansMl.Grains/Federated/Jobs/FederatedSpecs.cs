@@ -66,7 +66,10 @@ internal static class FederatedSpecs
         );
         RequireUnchanged("model.clusters", now.Model.Clusters, next.Model.Clusters);
         RequireUnchanged("model.graph", now.Model.Graph, next.Model.Graph);
-        RequireUnchanged("model", now.Model.Tuning, next.Model.Tuning);
+        if (now.Model.Tuning != next.Model.Tuning)
+            throw new InvalidInputException(
+                $"federated job '{now.Name}', model: the keys that say what is trained, such as output_features, lora and rates, cannot be changed after submission. Submit a new job."
+            );
         RequireUnchanged("strategy.type", now.Strategy.Type, next.Strategy.Type);
         RequireUnchanged("secure", now.Secure is not null, next.Secure is not null);
         RequireUnchanged(
