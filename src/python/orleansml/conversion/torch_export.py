@@ -66,13 +66,7 @@ class Exported:
 def export(call: Call, example: Sequence[Any], dynamic: Axes) -> Exported:
     """Exports the module in its current mode, as a graph for inference."""
     names = [f"{ESCAPE}input_{i}" for i in range(len(example))]
-
-    # torch.export unrolls a recurrent layer for the example's length.
-    is_recurrent = any(isinstance(child, torch.nn.RNNBase) for child in call.modules())
-    if isinstance(call.module, torch.jit.ScriptModule) or (is_recurrent and dynamic):
-        exported = Exported(_export_script(call, example, names, dynamic), [])
-    else:
-        exported = _export_program(call, example, names, dynamic)
+    exported = _trace(call, example, names, dynamic)
 
     state = _state_of(call.module)
     _name_state(exported.model.graph, call.module, state)
@@ -93,6 +87,19 @@ def rename(graph: onnx.GraphProto, names: Mapping[str, str]) -> None:
         for attribute in node.attribute:
             if attribute.HasField("g"):
                 rename(attribute.g, names)
+
+
+def _trace(call: Call, example: Sequence[Any], names: list[str], dynamic: Axes) -> Exported:
+    """Prefers the older exporter for recurrent layers, which torch.export unrolls for one length or fails on."""
+    is_script = isinstance(call.module, torch.jit.ScriptModule)
+    if is_script or any(isinstance(child, torch.nn.RNNBase) for child in call.modules()):
+        try:
+            return Exported(_export_script(call, example, names, dynamic), [])
+        except (RuntimeError, ConversionError):
+            if is_script or dynamic:
+                raise
+
+    return _export_program(call, example, names, dynamic)
 
 
 def _export_script(call: Call, example: Sequence[Any], names: list[str], dynamic: Axes) -> onnx.ModelProto:
