@@ -107,14 +107,15 @@ def test_both_example_apps_train_on_raw_rows_and_predict_as_the_cluster_does(sil
     job = {
         "name": name,
         "model": {"config": json.dumps(training), "graph": True},
-        "cohort": {"size": 2, "quorum": 2, "overprovision": 1},
+        # The cluster would spread out the check-ins if the devices of other tests were eligible too.
+        "cohort": {"labels": {"test": [name]}, "size": 2, "quorum": 2, "overprovision": 1},
         "stop": {"rounds": 2},
     }
     status, response = silo.http("POST", "/api/v1/federated/jobs", job)
     assert status < 300, response
 
     app = javascript_devices.install(tmp_path / "app")
-    token = silo.http("POST", "/api/v1/federated/enrolments", {})[1]["token"]
+    token = silo.http("POST", "/api/v1/federated/enrolments", {"labels": {"test": name}})[1]["token"]
     devices = []
     try:
         for start in (javascript_devices.start_browser, javascript_devices.start_node):
@@ -126,7 +127,7 @@ def test_both_example_apps_train_on_raw_rows_and_predict_as_the_cluster_does(sil
 
     table.head(1).to_csv(tmp_path / "first.csv", index=False)
     silo.oml("predict", f"{name}@latest", "--file", tmp_path / "first.csv", "--output", tmp_path / "served.csv")
-    served = pd.read_csv(tmp_path / "served.csv")["late_probability"][0]
+    served = pd.read_csv(tmp_path / "served.csv")["predicted_late_probability"][0]
     assert [prediction["late_probability"] for prediction in predictions] == pytest.approx([served] * 2, abs=1e-5)
 
 

@@ -106,8 +106,9 @@ export class Device {
             if (error instanceof OfflineError) return notAccepted(error.message, this.pacing.backOff(error.retryAfter));
             if (error instanceof PausedError) return notAccepted(error.message, PAUSE_SECONDS);
             if (error instanceof DeclinedError) return notAccepted(error.message);
-            if (error instanceof ClusterError && [403, 409, 413, 422].includes(error.status))
+            if (error instanceof ClusterError && [403, 409, 413, 422].includes(error.status)) {
                 return notAccepted(error.message, error.retryAfter);
+            }
             throw error;
         }
     }
@@ -154,8 +155,9 @@ export class Device {
         const deadline = performance.now() + task.remainingSeconds * 1000;
         const checkpoint = async () => {
             await connection.checkpoint();
-            if (performance.now() > deadline)
+            if (performance.now() > deadline) {
                 throw new PausedError(`Round ${task.round} reached its deadline before the device finished training.`);
+            }
         };
 
         const shortfall = findShortfall(task.plan.model, this.options);
@@ -214,8 +216,9 @@ export class Device {
         const { mayTrain } = this.options;
         return async () => {
             await checkCancellation();
-            if (mayTrain && !(await mayTrain()))
+            if (mayTrain && !(await mayTrain())) {
                 throw new PausedError("The app does not allow training now (mayTrain).");
+            }
         };
     }
 

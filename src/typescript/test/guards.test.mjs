@@ -7,11 +7,13 @@ import { test } from "node:test";
 import { int64Bytes } from "../dist/common/bytes.js";
 import { Safetensors } from "../dist/common/safetensors.js";
 import { MemoryStore } from "../dist/index.js";
+import { Dataset } from "../dist/model/dataset.js";
 import { readTensor } from "../dist/model/examples.js";
 import { createTensor, stack } from "../dist/model/tensors.js";
 import { FolderStore } from "../dist/node.js";
 import { Pacing } from "../dist/rounds/pacing.js";
 import { writeRows } from "../dist/secure/packets.js";
+import { Ring } from "../dist/secure/ring.js";
 import { SecureClient } from "../dist/secure/secure-client.js";
 import { DiscreteGaussian } from "../dist/updates/privacy.js";
 
@@ -51,6 +53,23 @@ test("noise follows the discrete Gaussian distribution", () => {
         const expected = (samples.length * Math.exp(-(value ** 2) / 4.5)) / Math.sqrt(4.5 * Math.PI);
         assert.ok(Math.abs(samples.filter((sample) => sample === value).length - expected) < 7 * Math.sqrt(expected));
     }
+});
+
+test("masked values get the planned noise, and their weight gets none", async () => {
+    const ring = new Ring({ ringBits: 64, levels: 2000, valueRange: 1 }, 40_001, async () => {});
+    await ring.fill(new Float32Array(40_000), 1, { clip: 0.5, noise: 3 });
+
+    const values = Array.from(new BigInt64Array(ring.words.buffer), Number);
+    assert.equal(values.pop(), 1);
+    assert.ok(Math.abs(Math.hypot(...values) / 200 / (3 * (0.5 * 512 + 100)) - 1) < 0.03);
+});
+
+test("with batch normalization, a single remaining row joins the previous batch", () => {
+    const split = (statistics) =>
+        [...new Dataset({ manifest: { statistics } }, []).split([0, 1, 2, 3, 4], 2)].join(" ");
+
+    assert.equal(split([]), "0,1 2,3 4");
+    assert.equal(split(["mean"]), "0,1 2,3,4");
 });
 
 test("values that would be misread are rejected", () => {

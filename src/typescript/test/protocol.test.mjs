@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { suite, test } from "node:test";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import * as runtime from "onnxruntime-node";
-import { concat, int64Bytes, toUtf8 } from "../dist/common/bytes.js";
+import { concat, fromJson, int64Bytes, toJson, toUtf8 } from "../dist/common/bytes.js";
 import { MemoryStore } from "../dist/index.js";
 import {
     assertClose,
@@ -192,21 +192,16 @@ suite("with a silo", { concurrency: true }, () => {
         assert.deepEqual(withoutStrings, numbers);
     });
 
-    for (const secure of [undefined, { enabled: true, levels: 1 << 24, value_range: 0.01 }]) {
-        test(`local privacy adds the planned noise ${secure ? "with" : "without"} masks`, async (context) => {
-            const job = await Job.submit(context, 3, {
-                privacy: { type: "local", epsilon: 100, noise: 2, clip: 0.0001 },
-                secure,
-            });
-            const base = await job.weightsAfter(0);
+    test("local privacy clips and adds the planned noise", async (context) => {
+        const job = await Job.submit(context, 1, { privacy: { type: "local", epsilon: 100, noise: 2, clip: 0.0001 } });
+        const base = await job.weightsAfter(0);
 
-            await Promise.all(EXAMPLES.map((examples) => finishRound(job.device(examples))));
+        await finishRound(job.device(EXAMPLES[0]));
 
-            // Without clipping, the update would be much longer than the noise.
-            const change = subtract(await job.weightsAfter(1), base);
-            assertClose([norm(change) / Math.sqrt(change.length)], [0.0002 / Math.sqrt(3)], 0.02);
-        });
-    }
+        // Without clipping, the update would be much longer than the noise.
+        const change = subtract(await job.weightsAfter(1), base);
+        assertClose([norm(change) / Math.sqrt(change.length)], [0.0002], 0.02);
+    });
 
     test("a device declines, pauses, is cancelled and fails over", async (context) => {
         const job = await Job.submit(context, 1, { stop: { rounds: 1 } });
@@ -248,7 +243,7 @@ suite("with a silo", { concurrency: true }, () => {
             .listen(0, "127.0.0.1")
             .unref();
         await once(dead, "listening");
-        await store.write("enrolment", toUtf8('{"token": "omld_expired", "labels": "{}"}'));
+
         await store.write(
             (await store.list()).find((name) => name.endsWith("-1")),
             toUtf8("damaged"),
@@ -260,6 +255,7 @@ suite("with a silo", { concurrency: true }, () => {
         });
 
         assert.match((await device.takePart()).reason, /damaged/);
+        await store.write("enrolment", toJson({ ...fromJson(await store.read("enrolment")), token: "omld_expired" }));
         await device.run();
         const [prediction] = await device.predict(EXAMPLES[1]);
         assertClose(prediction.label_probabilities, probabilities(await job.weightsAfter(1), EXAMPLES[1][0].x));

@@ -5,8 +5,9 @@ const YIELD_INTERVAL_MS = 50;
 
 /** React Native's AbortSignal has neither `throwIfAborted` nor `reason`. */
 export function throwIfAborted(signal?: AbortSignal): void {
-    if (signal?.aborted)
+    if (signal?.aborted) {
         throw signal.reason ?? Object.assign(new Error("The call was cancelled."), { name: "AbortError" });
+    }
 }
 
 export async function sleep(seconds: number, signal?: AbortSignal): Promise<void> {

@@ -28,8 +28,9 @@ export class Safetensors {
                 shape,
                 data_offsets: [from, to],
             } = entry as StoredTensor & { data_offsets: number[] };
-            if (!(from >= 0 && from <= to && start + to <= bytes.length))
+            if (!(from >= 0 && from <= to && start + to <= bytes.length)) {
                 throw new Error(`The tensor '${name}' is truncated.`);
+            }
             file.set(name, dtype, bytes.subarray(start + from, start + to), shape);
         }
         return file;
@@ -51,8 +52,9 @@ export class Safetensors {
 
     get(name: string, dtype: string): StoredTensor {
         const tensor = this.tensors.get(name);
-        if (tensor?.dtype !== dtype)
+        if (tensor?.dtype !== dtype) {
             throw new Error(`Tensor '${name}': expected type ${dtype}, got ${tensor?.dtype ?? "no tensor"}.`);
+        }
         return tensor;
     }
 
@@ -78,7 +80,8 @@ export class Safetensors {
 
 export function headerLength(file: Uint8Array): number {
     const length = file.length < 8 ? 0 : Number(new DataView(file.buffer, file.byteOffset).getBigUint64(0, true));
-    if (8 + length > file.length)
+    if (8 + length > file.length) {
         throw new Error(`Expected a safetensors file, got ${file.length} bytes without a valid header.`);
+    }
     return length;
 }

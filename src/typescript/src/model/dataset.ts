@@ -40,6 +40,16 @@ export class Dataset {
         return Array.from({ length: this.length }, (_, index) => index);
     }
 
+    /** Batch normalization cannot train on a single row, so such a remainder joins the previous part. */
+    *split(indices: number[], size: number): Generator<number[]> {
+        const joinsRemainder = size > 1 && this.model.manifest.statistics.length > 0;
+        for (let start = 0; start < indices.length; ) {
+            const end = joinsRemainder && start + size === indices.length - 1 ? indices.length : start + size;
+            yield indices.slice(start, end);
+            start = end;
+        }
+    }
+
     /** Runs a graph on some examples, `size` at a time. `consume` gets the outputs and their positions in `indices`. */
     async run(
         graph: FileInfo,
@@ -48,12 +58,14 @@ export class Dataset {
         size: number,
         consume: (outputs: Batch) => void,
     ): Promise<void> {
-        for (let start = 0; start < indices.length; start += size) {
-            for (const { positions, tensors } of stack(await this.load(indices.slice(start, start + size)))) {
+        let start = 0;
+        for (const part of this.split(indices, size)) {
+            for (const { positions, tensors } of stack(await this.load(part))) {
                 await this.checkpoint();
                 const outputs = await this.model.sessions.run(graph, new Map([...weights, ...tensors]));
                 consume({ positions: positions.map((position) => start + position), tensors: outputs });
             }
+            start += part.length;
         }
     }
 

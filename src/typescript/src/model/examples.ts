@@ -7,8 +7,11 @@ import { createTensor, type Element, type Tensor } from "./tensors.js";
 /** A tensor is a nested array, a flat array or a typed array. */
 export type Value = number | bigint | boolean | string | Date | DecodedImage | null | undefined | ArrayLike<Value>;
 
-/** The values of the model's input columns, and for training also of its target columns. Other columns are not read. */
-export type Example = Readonly<Record<string, Value>>;
+/**
+ * Has a {@link Value} for each of the model's input columns, and for training also for its target columns.
+ * Other properties are not read. A Record type would reject an app's own interfaces.
+ */
+export type Example = object;
 
 /** An array of examples, or a collection that loads each example on demand. */
 export type Examples = readonly Example[] | { readonly length: number; at(index: number): Example | Promise<Example> };
@@ -36,10 +39,11 @@ const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+
 export function countExamples(examples: Examples): number {
     const isCollection =
         typeof examples === "object" && typeof examples?.at === "function" && Number.isInteger(examples.length);
-    if (!isCollection)
+    if (!isCollection) {
         throw new TypeError(
             `examples: expected an array, or an object with 'length' and 'at(index)', got ${describe(examples)}.`,
         );
+    }
     return examples.length;
 }
 
@@ -79,11 +83,12 @@ export function readTarget({ classes, datatype }: Target, value: Value, reject: 
     if (index < 0 && classes.length === 2 && toBoolean(value) !== undefined) {
         index = classes.map(toBoolean).indexOf(toBoolean(value));
     }
-    if (index < 0)
+    if (index < 0) {
         reject(
             `one of the ${classes.length} classes ${classes.slice(0, 10).join(", ")}${classes.length > 10 ? ", …" : ""}`,
             describe(value),
         );
+    }
     return createTensor("INT64", [], [index]);
 }
 
@@ -91,8 +96,9 @@ export function readTarget({ classes, datatype }: Target, value: Value, reject: 
 function fitShape(shape: number[], received: number[]): number[] | undefined {
     const count = elementCount(received);
     if (count === 0) return undefined;
-    if (shape.length === received.length && shape.every((size, axis) => size < 0 || size === received[axis]))
+    if (shape.length === received.length && shape.every((size, axis) => size < 0 || size === received[axis])) {
         return received;
+    }
     if (shape.filter((size) => size < 0).length > 1) return undefined;
 
     const dims = shape.map((size) => (size < 0 ? Math.floor(count / -elementCount(shape)) : size));

@@ -26,15 +26,18 @@ export function readImage(value: unknown, reject: (expected: string, received: s
         isNested ? { height: value.length, width: value[0]?.length, data: value.flat(2) } : (value ?? {})
     ) as DecodedImage;
     const { width, height, data } = image;
-    if (!data || ![width, height].every((size) => Number.isInteger(size) && size > 0))
+    if (!data || ![width, height].every((size) => Number.isInteger(size) && size > 0)) {
         reject("a decoded image { width, height, data }", describe(value));
-    if (![1, 3, 4].includes(data.length / (width * height)))
+    }
+    if (![1, 3, 4].includes(data.length / (width * height))) {
         reject(`1, 3 or 4 values for each of ${width} × ${height} pixels`, `${data.length} values`);
+    }
     if (data instanceof Uint8Array || data instanceof Uint8ClampedArray) return image;
 
     for (let i = 0; i < data.length; i++) {
-        if (!Number.isInteger(data[i]) || data[i] < 0 || data[i] > 255)
+        if (!Number.isInteger(data[i]) || data[i] < 0 || data[i] > 255) {
             reject("pixel values that are integers from 0 to 255", describe(data[i]));
+        }
     }
     return image;
 }

@@ -37,9 +37,11 @@ export class Model {
                 throw new ExampleError(index, column, expected, received);
             };
 
-        const row = new Map(this.readers.flatMap(([name, read]) => [...read(example?.[name], rejecter(name))]));
-        for (const target of withTargets ? this.manifest.targets : [])
-            row.set(target.tensor, readTarget(target, example?.[target.name], rejecter(target.name)));
+        const columns = (example ?? {}) as Record<string, Value>;
+        const row = new Map(this.readers.flatMap(([name, read]) => [...read(columns[name], rejecter(name))]));
+        for (const target of withTargets ? this.manifest.targets : []) {
+            row.set(target.tensor, readTarget(target, columns[target.name], rejecter(target.name)));
+        }
         return row;
     }
 
@@ -90,7 +92,7 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
         const ids =
             typeof text === "string" ? tokenizer.encode(text, input.maxTokens) : reject("a string", describe(value));
         const row = new Map([[input.ids, tensor(ids, input.padId)]]);
-        if (input.mask)
+        if (input.mask) {
             row.set(
                 input.mask,
                 tensor(
@@ -98,7 +100,8 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
                     0,
                 ),
             );
-        if (input.typeIds)
+        }
+        if (input.typeIds) {
             row.set(
                 input.typeIds,
                 tensor(
@@ -106,6 +109,7 @@ function textReader(input: TextInput, tokenizer: Tokenizer): ColumnReader {
                     0,
                 ),
             );
+        }
         return row;
     };
 }

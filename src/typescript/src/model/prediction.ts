@@ -17,10 +17,12 @@ export async function predict(data: Dataset, weights: Tensors): Promise<Predicti
 
 /** Returns the tensor's `index`-th block of the given shape as plain values. */
 function nest(tensor: Tensor, dims: readonly number[], index: number): Output {
-    if (dims.length > 0)
+    if (dims.length > 0) {
         return Array.from({ length: dims[0] }, (_, i) => nest(tensor, dims.slice(1), index * dims[0] + i));
-    if (tensor.type === "float16")
+    }
+    if (tensor.type === "float16") {
         throw new DeclinedError("The model has an FP16 output, which @orleansml/device does not support.");
+    }
 
     const value = tensor.data[index];
     if (tensor.type === "bool") return value !== 0;

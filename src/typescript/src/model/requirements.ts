@@ -4,10 +4,11 @@ import { type OnnxRuntime, supportsStrings } from "./runtime.js";
 import { DATATYPES } from "./tensors.js";
 
 export function graphOf(model: PlanModel): GraphInfo {
-    if (!model.graph)
+    if (!model.graph) {
         throw new DeclinedError(
             "The job has no training graph, which this SDK needs. If an earlier release started the job, submit it again.",
         );
+    }
     return model.graph;
 }
 
@@ -26,8 +27,9 @@ export function findShortfall(
 }
 
 export function checkManifest(manifest: Manifest, runtime: OnnxRuntime): void {
-    if (manifest.format !== 1)
+    if (manifest.format !== 1) {
         throw new DeclinedError(`The job's model has format ${manifest.format}, expected 1. Update @orleansml/device.`);
+    }
 
     for (const { name, type, datatype } of manifest.inputs) {
         if (!["tensor", "text", "image"].includes(type) || !(datatype in DATATYPES)) {

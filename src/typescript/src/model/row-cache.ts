@@ -16,8 +16,9 @@ export class RowCache<Key> {
         if (this.bytes >= CAPACITY_BYTES) return;
 
         this.rows.set(key, row);
-        for (const { data } of row.values())
+        for (const { data } of row.values()) {
             this.bytes +=
                 TENSOR_OVERHEAD_BYTES + (ArrayBuffer.isView(data) ? data.byteLength : 2 * String(data).length);
+        }
     }
 }

@@ -6,6 +6,8 @@ import { type Tensors, tensorOf } from "./tensors.js";
 
 // As in the .NET SDK, so that both visit the examples in the same order.
 const ORDER_PURPOSE = 2;
+// A step over all examples runs in parts, which bounds its memory.
+const FULL_BATCH_PART = 32;
 
 export interface Scores {
     cluster: number;
@@ -49,8 +51,8 @@ export async function train(
     );
     let steps = 0;
 
-    for (const batch of batches(data.indices(), work)) {
-        const outputs = await meanOutputs(data, training, weights, batch, batch.length);
+    for (const batch of batches(data, work)) {
+        const outputs = await meanOutputs(data, training, weights, batch, work.batch || FULL_BATCH_PART);
         for (const name of parameters) {
             descend(
                 tensorOf(weights, name).data,
@@ -67,15 +69,15 @@ export async function train(
     return steps;
 }
 
-function* batches(order: number[], work: Work): Generator<number[]> {
-    const size = work.batch || order.length;
+function* batches(data: Dataset, work: Work): Generator<number[]> {
+    const order = data.indices();
     for (let epoch = 0; epoch < (work.epochs ?? work.steps ?? 1); epoch++) {
         const random = SplitMix64.derive(work.seed, ORDER_PURPOSE, epoch);
         for (let i = order.length - 1; i > 0; i--) {
             const other = random.below(i + 1);
             [order[i], order[other]] = [order[other], order[i]];
         }
-        for (let start = 0; start < order.length; start += size) yield order.slice(start, start + size);
+        yield* data.split(order, work.batch || order.length);
     }
 }
 

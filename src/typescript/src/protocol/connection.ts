@@ -16,8 +16,8 @@ const MAX_UPLOAD_RESTARTS = 3;
 interface Enrolment {
     device: number;
     token: string;
-    /** The labels that were registered, as JSON. */
-    labels: string;
+    /** A hash of the labels and the enrolment token. If either changes, the device registers again. */
+    settings: string;
 }
 
 /** The protocol's routes, for the duration of one call of a device. */
@@ -40,7 +40,7 @@ export class Connection {
             const stored = await this.options.store.read("enrolment");
             this.enrolment = stored && fromJson<Enrolment>(stored);
         }
-        return this.enrolment?.labels === JSON.stringify(this.options.labels ?? {}) ? this.enrolment : this.register();
+        return this.enrolment?.settings === (await this.settings()) ? this.enrolment : this.register();
     }
 
     async currentModel(): Promise<CurrentModel> {
@@ -136,6 +136,10 @@ export class Connection {
         return this.transport.send({ ...request, headers, signal: this.signal });
     }
 
+    private settings(): Promise<string> {
+        return hashOf(toJson([this.options.labels, this.options.enrolmentToken]));
+    }
+
     private async register(): Promise<Enrolment> {
         const { store, labels = {}, attestation, enrolmentToken } = this.options;
         const stored = await store.read("secret");
@@ -159,7 +163,7 @@ export class Connection {
         });
 
         const { device, token } = fromJson<Enrolment>(response.body);
-        this.enrolment = { device, token, labels: JSON.stringify(labels) };
+        this.enrolment = { device, token, settings: await this.settings() };
         await store.write("enrolment", toJson(this.enrolment));
         return this.enrolment;
     }

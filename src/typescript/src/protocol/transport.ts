@@ -58,11 +58,12 @@ export class Transport {
         const { error, code, reason } = parseProblem(response.body);
         const retryAfter = Number(headers.get("Retry-After")) || undefined;
         // Proxies and captive portals know nothing about the task, so their responses must not discard it.
-        if (!code || !error)
+        if (!code || !error) {
             throw new OfflineError(
                 `${url} responded with HTTP ${status}, but not as an OrleansMl gateway.`,
                 retryAfter,
             );
+        }
         if (status >= 500 || status === 429 || status === 408) throw new OfflineError(error, retryAfter);
         throw new ClusterError(error, status, code, reason, retryAfter);
     }

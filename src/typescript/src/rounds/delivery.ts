@@ -24,8 +24,9 @@ export class Delivery {
         try {
             await (secure ? this.aggregateSecurely(secure) : this.upload(this.round.update));
         } catch (error) {
-            if (error instanceof DeclinedError || (error instanceof ClusterError && error.status !== 401))
+            if (error instanceof DeclinedError || (error instanceof ClusterError && error.status !== 401)) {
                 await this.round.discard();
+            }
             throw error;
         }
         await this.round.discard();
@@ -59,8 +60,9 @@ export class Delivery {
         await this.round.once("accepted", () => this.upload(masked).then(() => new Uint8Array()));
 
         try {
-            if (isActive)
+            if (isActive) {
                 await this.send("consistency", client.consistency(await this.receive("consistency")), "unmask");
+            }
             await this.send("unmask", client.unmask(await this.receive("unmask")));
         } catch (error) {
             // Enough other devices have already helped to unmask the sum.

@@ -35,8 +35,9 @@ export class LocalRound {
         const cluster = scores?.cluster ?? 0;
 
         const local = weights.read(cluster);
-        if (plan.work)
+        if (plan.work) {
             this.steps = await train(data, local, plan.work, plan.control ? this.driftCorrection() : undefined);
+        }
         weights.saveLocalParts(local, cluster, this.nextState);
 
         const delta = this.difference(local, cluster);

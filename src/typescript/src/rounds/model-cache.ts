@@ -52,8 +52,9 @@ export class ModelCache {
             await this.downloadGraphs(connection, current);
             await this.download(connection, current.weights);
         } catch (error) {
-            if (!(error instanceof ClusterError && error.status === 404) || attempt === MAX_DOWNLOAD_ATTEMPTS)
+            if (!(error instanceof ClusterError && error.status === 404) || attempt === MAX_DOWNLOAD_ATTEMPTS) {
                 throw error;
+            }
             // Later rounds have superseded these weights.
             return this.refresh(connection, await connection.currentModel(), attempt + 1);
         }
@@ -90,8 +91,9 @@ export class ModelCache {
     private async open(): Promise<LoadedModel> {
         const { job, store } = this.options;
         const version = await this.stored();
-        if (!version)
+        if (!version) {
             throw new DeclinedError(`The device has no model of job '${job}' yet. Call refresh() while it is online.`);
+        }
 
         const hash = graphOf(version.model).manifest.sha256;
         if (this.opened?.hash !== hash) {

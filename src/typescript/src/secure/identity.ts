@@ -14,8 +14,9 @@ export interface DeviceIdentity {
 }
 
 export function prove({ privateKey, certificate }: DeviceIdentity, statement: Uint8Array): Uint8Array {
-    if (certificate.length !== 64)
+    if (certificate.length !== 64) {
         throw new TypeError(`identity.certificate: expected 64 bytes, got ${certificate.length}.`);
+    }
     return concat([ed25519.getPublicKey(privateKey), certificate, ed25519.sign(statement, privateKey)]);
 }
 

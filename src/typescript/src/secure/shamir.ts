@@ -16,7 +16,8 @@ export function shareOf(secret: Uint8Array, coefficients: Uint16Array, x: number
 /** Uses neither branches nor tables, whose timing would depend on the secret. */
 function multiply(a: number, b: number): number {
     let product = 0;
-    for (let bit = 15; bit >= 0; bit--)
+    for (let bit = 15; bit >= 0; bit--) {
         product = (product << 1) ^ (-(product >> 15) & POLYNOMIAL) ^ (-((b >> bit) & 1) & a);
+    }
     return product;
 }

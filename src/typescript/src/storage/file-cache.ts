@@ -53,8 +53,9 @@ export class FileCache {
         }
 
         // Hashing a large model in interpreted JavaScript takes too long to repeat at each load.
-        if (isIntact && (hasNativeHash() || file.bytes <= PART_BYTES))
+        if (isIntact && (hasNativeHash() || file.bytes <= PART_BYTES)) {
             isIntact = (await hashOf(content)) === file.sha256;
+        }
         if (isIntact) return content;
 
         await this.remove(file);

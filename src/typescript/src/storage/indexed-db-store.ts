@@ -24,8 +24,9 @@ export class IndexedDbStore implements Store {
     }
 
     async tryLock(): Promise<(() => Promise<void>) | undefined> {
-        if (!globalThis.navigator?.locks)
+        if (!globalThis.navigator?.locks) {
             throw new Error("IndexedDbStore needs a page that is served over HTTPS or from localhost.");
+        }
 
         return new Promise((resolve, reject) => {
             const released = navigator.locks

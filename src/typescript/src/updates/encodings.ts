@@ -23,8 +23,9 @@ export function encode(plan: Plan, flat: Float32Array, file: Safetensors, prefix
     const { encoding, share } = plan.update;
     switch (encoding) {
         case "float32":
-            for (const { name, shape, values } of unflatten(plan.model.tensors, flat))
+            for (const { name, shape, values } of unflatten(plan.model.tensors, flat)) {
                 file.set(prefix + name, "F32", values, shape);
+            }
             return flat;
         case "int8":
         case "int4": {
