@@ -185,9 +185,14 @@ internal sealed class LearningWorld : IDisposable
         var learnt = new ManagedTraining(_examples[device]).Train(round.Task, stop);
         if (device < Devices * _case.Attack.Share)
             _case.Attack.Spoil(_seed, round.Task.Base.Span, round.Task.Weights.Values);
-        var update = round.Encode(learnt);
-        round.KeepAsync(stop).AsTask().GetAwaiter().GetResult();
-        return update;
+        var update = round.Finish(answer, learnt);
+        foreach (var (name, content) in update.State)
+            _memories[device]
+                .WriteFileAsync(name, answer.Job, content, stop)
+                .AsTask()
+                .GetAwaiter()
+                .GetResult();
+        return update.File!;
     }
 
     private void Combine(byte[][] updates, int[] staleness, CancellationToken stop)
