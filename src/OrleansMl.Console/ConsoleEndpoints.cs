@@ -83,6 +83,7 @@ public static class ConsoleEndpoints
         Schedules.SchedulePages.Map(pages);
         Pipelines.PipelinePages.Map(pages);
         Keys.KeyPages.Map(pages);
+        Deletion.TrashPages.Map(pages);
         Audit.AuditPages.Map(pages);
         ConsoleAssets.Map(pages);
         // Live parts of pages: their connection is authenticated as any request, and each part checks its viewer again.

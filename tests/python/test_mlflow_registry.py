@@ -330,6 +330,7 @@ def test_a_default_flavor_is_aliased_loaded_shown_in_the_console_and_deleted(cli
     assert "not served" in console("models")
     assert "everyday@2</a>" in console("models/everyday")
     assert "sklearn" in console("models/everyday/versions/1")
+    client.delete_registered_model_alias("everyday", "champion")
     client.delete_model_version("everyday", "1")
     client.delete_registered_model("everyday")
 
@@ -350,22 +351,21 @@ def test_a_stored_version_cannot_take_over_requests_without_a_version(client, si
     assert "mixed@2</a>" in console("models/mixed")
 
 
-def test_deleting_the_champion_does_not_send_its_callers_to_other_inputs(client, silo, fitted):
-    first = log_onnx(fitted, "heir")
-    log_onnx(SimpleNamespace(graph=fitted.graph, rows=fitted.rows[["calls", "age", "monthly fee"]]), "heir")
+def test_the_champion_is_not_deleted_and_a_deleted_model_is_restored_with_its_metadata(client, silo, oml, fitted):
+    log_onnx(fitted, "Heir")
+    client.set_model_version_tag("Heir", "1", "checked", "yes")
+    client.set_registered_model_alias("Heir", "champion", "1")
 
-    with pytest.raises(MlflowException, match="send its requests to version 2"):
-        client.delete_model_version("heir", "1")
-    mlflow.register_model(first.model_uri, "heir")
-    client.set_registered_model_alias("heir", "champion", "1")
-    with pytest.raises(MlflowException, match="version 3, but that version was rolled back"):
-        client.delete_model_version("heir", "1")
+    for delete in lambda: client.delete_model_version("Heir", "1"), lambda: client.delete_registered_model("Heir"):
+        with pytest.raises(MlflowException, match="alias 'champion'"):
+            delete()
+    client.delete_registered_model_alias("Heir", "champion")
+    client.delete_registered_model("Heir")
+    assert client.search_registered_models("name = 'Heir'") == []
 
-    for _ in range(2):
-        mlflow.register_model(first.model_uri, "twin")
-    client.set_registered_model_alias("twin", "champion", "1")
-    client.delete_model_version("twin", "1")
-    assert invoke(silo, "twin", fitted) == (200, {"predictions": fitted.labels})
+    oml("trash", "restore", "model", "heir")
+    assert client.get_model_version("Heir", "1").tags == {"checked": "yes"}
+    assert invoke(silo, "heir", fitted) == (200, {"predictions": fitted.labels})
 
 
 def test_a_version_in_use_cannot_be_deleted(client, silo, oml, fitted):

@@ -41,6 +41,7 @@ internal sealed class SiteMap(EndpointDataSource routes, AccessPolicy policy, IP
             "Keys",
             "M5 8a3 3 0 100 6 3 3 0 000-6zM7.2 8.8L13.5 2.5M11.5 4.5l2 2"
         ),
+        new(Administration, "trash", "Trash", "M2.5 4h11M6 4V2h4v2M4 4l.5 10h7L12 4"),
         new(Administration, "audit", "Audit log", "M3 2h10v12H3zM6 5.5h4M6 8h4M6 10.5h2"),
     ];
 

@@ -52,6 +52,13 @@ internal sealed record LineageNode(
                     : $"{node.Caption} · {step.Operation}",
                 Inputs = inputs,
             };
+            if (step.DeletedAt is not null)
+                nodes[step.Made] = node with
+                {
+                    Caption = $"{node.Caption} · deleted",
+                    Href = null,
+                    Inputs = inputs,
+                };
         }
 
         foreach (var input in nodes.Values.SelectMany(node => node.Inputs).ToList())

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Deletion;
@@ -46,4 +47,14 @@ public static class CatalogReading
                 JsonSerializer.Deserialize<T>(row.Summary, ContractsJson.Options)!
             ),
         ];
+
+    /// <summary>Checks whether exactly this resource or version is pinned.</summary>
+    public static async Task<bool> IsPinnedAsync(
+        this ICatalog catalog,
+        ResourceRef resource,
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await catalog.ListAllAsync(new(CatalogKinds.Pin, [], resource.Key()), cancellationToken)
+        ).Any(row => row.Key == resource.Key());
 }

@@ -71,6 +71,13 @@ internal static class DeletionAccess
                 : Caller.Of(context).Grant.Has(permission, resource.Name)
         );
 
+    /// <summary>Checks whether the console offers the caller to delete or restore a resource.</summary>
+    public static bool MayDelete(HttpContext context, ResourceRef resource) =>
+        resource.Kind == DeletionKinds.Project
+            ? resource.Name != ProjectSnapshot.DefaultName
+                && Caller.Of(context).Grant.HasEverywhere(Permission.Administer)
+            : May(context, Permission.Operate, resource);
+
     private static bool IsInModelScope(Caller caller, ResourceRef resource) =>
         caller.Models.All
         || IsData(resource)

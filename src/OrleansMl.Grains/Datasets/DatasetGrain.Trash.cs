@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Projects;
@@ -97,5 +98,20 @@ internal sealed partial class DatasetGrain : ITrashableGrain
                     $"Dataset version {Name}@{version} is needed by {projects.DescribeHolder(Name, hold)}; nothing was deleted."
                 );
         }
+    }
+
+    // Request logs and topic tables prune their own versions without the trash.
+    private async Task RequireUnpinnedAsync(int? version, CancellationToken cancellationToken)
+    {
+        if (
+            version is not null
+            && await catalog.IsPinnedAsync(
+                new(DeletionKinds.Dataset, $"{Name}@{version}"),
+                cancellationToken
+            )
+        )
+            throw new ConflictException(
+                $"Dataset version {Name}@{version} is pinned; nothing was deleted."
+            );
     }
 }

@@ -180,6 +180,7 @@ internal sealed partial class DatasetGrain(
         if (state.LastVersion == 0 || version < 1 || version > state.LastVersion)
             throw version is { } number ? VersionNotFound(number) : DatasetNotFound();
 
+        await RequireUnpinnedAsync(version, cancellationToken);
         var toDelete = state
             .Versions.Where(entry => version is null || entry.Version == version)
             .Select(entry => entry.Version)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Services.Deletion;
 
@@ -78,4 +79,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : ITrashableGra
                     : $"{_names.Noun} '{Id}' was deleted, and its ID cannot be used again. Choose another ID."
             );
     }
+
+    private Task<bool> IsPinnedAsync() =>
+        _services.Catalog.IsPinnedAsync(ResourceRefs.OfHolder(Owner)!, CancellationToken.None);
 }

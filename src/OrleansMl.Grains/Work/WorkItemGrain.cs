@@ -313,7 +313,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
     {
         if (Exists && State.Course.IsEnded)
         {
-            if (State.ExpiresAt > Now)
+            if (State.ExpiresAt > Now || await IsPinnedAsync())
                 return;
             await DequeueIfCancelledAsync();
             await References.ReleaseAsync(Owner, CancellationToken.None);

@@ -7,6 +7,7 @@ from ._version import VERSION
 from .client import Client
 from .code_task import CodeTask
 from .dataset import Dataset
+from .deletion import Deletion
 from .erasure import ErasureReceipt
 from .errors import (
     AuthenticationError,
@@ -92,6 +93,16 @@ run_notebook = _default.run_notebook
 upload_code = _default.upload_code
 submit = _default.submit
 get_task = _default.get_task
+delete = _default.delete
+list_trash = _default.list_trash
+restore = _default.restore
+purge = _default.purge
+set_retention = _default.set_retention
+remove_retention = _default.remove_retention
+list_retention = _default.list_retention
+apply_retention = _default.apply_retention
+pin = _default.pin
+unpin = _default.unpin
 
 __all__ = [
     "AuthenticationError",
@@ -101,6 +112,7 @@ __all__ = [
     "ConversionError",
     "DataWarning",
     "Dataset",
+    "Deletion",
     "DeploymentWarning",
     "ErasureReceipt",
     "Evaluation",
@@ -133,9 +145,11 @@ __all__ = [
     "append_dataset",
     "apply_erasure",
     "apply_labeling",
+    "apply_retention",
     "auto",
     "compare_runs",
     "copy_model",
+    "delete",
     "delete_alias",
     "deploy",
     "erase",
@@ -158,14 +172,20 @@ __all__ = [
     "list_datasets",
     "list_erasures",
     "list_models",
+    "list_retention",
+    "list_trash",
     "list_versions",
     "load_weights",
     "model_report",
+    "pin",
     "predict",
     "promote",
+    "purge",
     "quantize",
     "read_features",
+    "remove_retention",
     "report_outcomes",
+    "restore",
     "revoke_erasure",
     "run_notebook",
     "run_script",
@@ -174,8 +194,10 @@ __all__ = [
     "screen",
     "set_alias",
     "set_dataset_privacy",
+    "set_retention",
     "submit",
     "train",
     "training_set",
+    "unpin",
     "upload_code",
 ]

@@ -3,6 +3,7 @@
 from ._transport import Transport
 from .calls.bundles import BundleCalls
 from .calls.code import CodeCalls
+from .calls.deletion import DeletionCalls
 from .calls.deployment import DeploymentCalls
 from .calls.erasures import ErasureCalls
 from .calls.experiments import ExperimentCalls
@@ -16,6 +17,7 @@ from .calls.training import TrainingCalls
 class Client(
     BundleCalls,
     CodeCalls,
+    DeletionCalls,
     DeploymentCalls,
     ErasureCalls,
     ExperimentCalls,

@@ -46,6 +46,7 @@ public sealed class DocumentedCommandsTests(DocumentedWorld world) : IClassFixtu
         "docs/guides/training/differential-privacy.md",
         "docs/guides/training/distributed-training.md",
         "docs/guides/training/evaluation.md",
+        "docs/operations/deletion.md",
         "docs/operations/storage.md",
         "docs/guides/training/fine-tuning.md",
         "docs/guides/training/hyperparameter-search.md",

@@ -446,6 +446,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
         );
 
         await silo.Root.SucceedAsync("DELETE datasets/small.first");
+        await silo.Root.SucceedAsync("DELETE trash/dataset/small.first");
         Assert.Equal(0, await GetStoredBytesAsync());
         (await silo.Root.OmlAsync($"dataset import small.second {silo.Carriers}")).Done();
 

@@ -25,7 +25,7 @@ internal sealed class FeatureViewRule(
         if (await GrainOf(resource).GetAsync(null, scan.Token) is not { } view)
             return null;
 
-        // The whole lineage is followed, because a model that is retrained often has more steps than one response holds.
+        // A model depends on a view through the training set that was joined from it.
         List<Dependent> dependents = [];
         Queue<string> pending = new(
             view.Versions.Select(version => LineageNodeIds.OfView($"{view.Name}@{version}"))

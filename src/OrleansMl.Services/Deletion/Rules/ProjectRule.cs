@@ -73,7 +73,7 @@ internal sealed class ProjectRule(
                     : obstacle,
             Notes =
             [
-                "The project stays listed until it is purged. A restore does not bring back its consumer groups and traffic experiments.",
+                "A project stays listed while it is in the trash. Consumer groups and traffic experiments cannot be restored.",
             ],
         };
     }

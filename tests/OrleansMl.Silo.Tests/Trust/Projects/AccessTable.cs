@@ -289,6 +289,13 @@ internal static class AccessTable
         DELETE /api/v1/datasets/{name}
         DELETE /api/v1/datasets/{name}/versions/{version}
         IDatasetGrain.DeleteAsync
+        DELETE /api/v1/resources/{kind}/{name} => /api/v1/resources/model/$@999
+        POST /api/v1/trash/{kind}/{name}/restore => /api/v1/trash/model/$@999/restore
+        DELETE /api/v1/trash/{kind}/{name} => /api/v1/trash/model/$@999
+        PUT /api/v1/retention/{kind}/{name} => /api/v1/retention/model/$@999
+        DELETE /api/v1/retention/{kind}/{name} => /api/v1/retention/model/$@999
+        PUT /api/v1/pins/{kind}/{name} => /api/v1/pins/model/$@999
+        DELETE /api/v1/pins/{kind}/{name} => /api/v1/pins/model/$@999
         PUT /api/v1/datasets/{name}/expectations
         DELETE /api/v1/datasets/{name}/expectations
         POST /api/v1/datasets/{name}/versions/{version}/verdict
@@ -408,6 +415,8 @@ internal static class AccessTable
         GET /api/v1/status
         GET /api/v1/history
         ITrainingPoolGrain.GetAsync => default
+        GET /api/v1/trash
+        GET /api/v1/retention
         GET /api/v1/datasets
         GET /api/v1/labelings
 
@@ -446,6 +455,7 @@ internal static class AccessTable
         POST /api/v1/federated/devices/{number:long}/quarantine => /api/v1/federated/devices/999/quarantine
         POST /api/v1/federated/devices/{number:long}/release => /api/v1/federated/devices/999/release
         POST /api/v1/federated/devices/{number:long}/block => /api/v1/federated/devices/999/block
+        POST /api/v1/retention/apply
 
         admin | any | all models
         GET /api/v1/audit
