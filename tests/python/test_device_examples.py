@@ -63,4 +63,4 @@ def test_photos_texts_dates_and_missing_values_get_the_served_predictions(silo, 
         local = [row["late_probability"] for row in devices[0].predict(examples)]
 
     assert np.std(local) > 0.005
-    np.testing.assert_allclose(local, client.predict("depot.late@latest", table)["late_probability"], atol=5e-4)
+    np.testing.assert_allclose(local, client.predict("depot.late@latest", table).iloc[:, -1], atol=5e-4)
