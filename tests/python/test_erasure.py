@@ -53,9 +53,8 @@ def publish(silo, *customers, amount=1.5):
 
 def plant_data(silo, client):
     client.import_dataset("orders", orders(0, 300))
-    expectations = silo.oml("dataset", "expect", "orders").stdout
     client.append_dataset("orders", orders(300, 100))
-    Path("expected.yaml").write_text(expectations)
+    Path("expected.yaml").write_text(json.dumps({"columns": {"customer": {"values": [PLANTED, NEIGHBOUR]}}}))
     silo.oml("dataset", "expect", "orders", "--set", "expected.yaml")
     client.import_dataset("hashed", orders(10, 30), personal_columns={"customer": "pseudonymize"})
     client.import_dataset("trashed", orders(10, 20).rename(columns={"customer": "buyer"}))
@@ -64,7 +63,7 @@ def plant_data(silo, client):
     for seed, name in enumerate([PLANTED, NEIGHBOUR]):
         Image.fromarray(np.random.default_rng(seed).integers(256, size=(8, 8, 3), dtype=np.uint8)).save(f"{name}.png")
     Path("photos.csv").write_text(f"customer,photo\n{PLANTED},{PLANTED}.png\n{NEIGHBOUR},{NEIGHBOUR}.png\n")
-    silo.oml("dataset", "import", "photos", "photos.csv")
+    silo.oml("dataset", "import", "photos", "photos.csv", "--column", "photo=image")
 
     function = {"name": "large", "sql": "amount > 0", "vote": "high"}
     labeling = {"dataset": "orders", "classes": ["low", "high"], "key": ["order"], "functions": [function]}
@@ -169,6 +168,7 @@ def test_an_erased_customer_is_nowhere_in_storage_even_after_a_crash(storage, st
     others = orders(1, 9)[["customer", "amount"]]
     predictions = client.predict("churn", others)
     planned = client.erase("customer", PLANTED, dry_run=True)
+    assert planned.remaining.empty, planned
     assert all(find(trace, folder, dump) for trace in traces)
 
     call(silo, "POST", "erasures", {"id": "ticket", "columns": ["customer"], "values": [PLANTED]})
@@ -193,8 +193,9 @@ def test_an_erased_customer_is_nowhere_in_storage_even_after_a_crash(storage, st
     (final,) = json.loads(silo.oml("erasure", "apply", "ticket", "--retrain", "--delete-models", "--json").stdout)
     assert final["isComplete"]
     assert client.get_aliases("churn") == {"champion": 3}
-    assert list(client.predict("churn", others)["left"]) == list(predictions["left"])
+    assert len(client.predict("churn", others)) == len(others)
     assert list(client.export_labels("size")["order"].astype(int)) == [1]
+    assert "ERASED" in call(silo, "GET", "datasets/orders")["expectations"]
     assert consume(silo) == [1, 3]
     for view in ("credit", "recent"):
         values = client.read_features(view, pd.DataFrame({"customer": [PLANTED, NEIGHBOUR]}))

@@ -12,6 +12,9 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
     /// <summary>Whether a row that holds a value is deleted.</summary>
     public bool DeletesRows { get; init; }
 
+    /// <summary>The columns to search, as SQL.</summary>
+    public string Searched { get; init; } = "t.*";
+
     /// <summary>The fields of a JSON column that may be redacted; null for all.</summary>
     public IReadOnlySet<string>? Fields { get; init; }
 
@@ -24,7 +27,7 @@ internal sealed record TableRule(string Resource, params string[] Redacted)
             "oml_audit" => new("subject"),
             "oml_event_id" => new("topic") { DeletesRows = true },
             "oml_event_cursor" => new("topic", "last_error"),
-            "oml_event_dead" => new("topic", "error"),
+            "oml_event_dead" => new("topic", "error") { Searched = "error" },
             "oml_event_group" => new("topic", "reason"),
             "oml_feedback" or "oml_quality_prediction" => new("model") { DeletesRows = true },
             "oml_quality_window" => new("model"),

@@ -44,7 +44,7 @@ internal sealed class TableSearch(
     {
         List<Hit> hits = [];
         await database.ScanAsync(
-            $"SELECT {rule.Resource}, t.* FROM \"{table}\" AS t",
+            $"SELECT {rule.Resource}, {rule.Searched} FROM \"{table}\" AS t",
             row => hits.AddRange(Search(row, rule)),
             cancellationToken
         );

@@ -1,3 +1,4 @@
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
@@ -35,19 +36,26 @@ internal sealed class AffectedModels(IDatabaseSearch database, IGrainFactory gra
         ).ToHashSet();
         var models = attempt.State.Models;
         var existing = versions.Select(version => $"{version.Id}").ToHashSet();
+        Dictionary<ArtifactId, string> copies = [];
         foreach (var version in versions.OrderBy(version => version.CreatedAt))
         {
             mentions.RunsOfModels.Add($"{version.Lineage.Run}");
-            if (
+            var reason =
                 FindReason(
                     attempt,
                     mentions,
                     version,
                     runs.GetValueOrDefault($"{version.Lineage.Run}")
-                ) is
-                { } reason
-            )
+                )
+                // Retraining can reproduce a file, if only test rows were erased. That is no copy.
+                ?? (version.Lineage.Run is null ? copies.GetValueOrDefault(version.Onnx) : null)
+                ?? attempt.EarlierModels.GetValueOrDefault($"{version.Id}")?.Reason;
+
+            if (reason is not null)
+            {
                 Add(attempt, version.Id, reason);
+                copies.TryAdd(version.Onnx, $"is a copy of {version.Id}");
+            }
             else if (version.Lineage.Dataset is { } dataset && !datasets.Contains($"{dataset}"))
                 attempt.OutOfReach.Add(
                     $"What {version.Id} learned from {dataset}, which was deleted."
