@@ -26,7 +26,8 @@ MAX_GROWTH = 1.5
 CONFIG = {
     "model": "soak",
     "dataset": "soak",
-    "model_type": "linear",
+    "combiner": {"hidden": [16]},
+    "trainer": {"epochs": 1, "batch_size": 512},
     "input_features": [{"name": "x", "type": "number"}, {"name": "city", "type": "category"}],
     "output_features": [{"name": "y", "type": "binary"}],
 }
@@ -80,10 +81,18 @@ class Predictions(threading.Thread):
 
 
 def read_clocks(silo):
-    """Returns the wall time and the CPU times of the silo and its finished workers, in seconds."""
-    fields = Path(f"/proc/{silo.process_id}/stat").read_text().rpartition(")")[2].split()
-    user, system, child_user, child_system = (int(ticks) / os.sysconf("SC_CLK_TCK") for ticks in fields[11:15])
-    return {"seconds": time.monotonic(), "silo_cpu": user + system, "worker_cpu": child_user + child_system}
+    """Returns the wall time and the CPU times of the silo and its workers, in seconds."""
+    clocks = {"seconds": time.monotonic(), "silo_cpu": 0, "worker_cpu": 0}
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            fields = (process / "stat").read_text().rpartition(")")[2].split()
+            own, ended_children = (sum(map(int, fields[at : at + 2])) / os.sysconf("SC_CLK_TCK") for at in (11, 13))
+            if int(process.name) == silo.process_id:
+                clocks["silo_cpu"] = own
+                clocks["worker_cpu"] += ended_children
+            elif int(fields[1]) == silo.process_id:
+                clocks["worker_cpu"] += own
+    return clocks
 
 
 def measure_storage(silo, copy):

@@ -12,6 +12,8 @@ internal sealed class ShardReader : IDatasetReader
     private const int BatchRows = 8_192;
     private const long BatchBytes = 8L << 20;
 
+    private static readonly SmallShardCache SmallShards = new();
+
     public IEnumerable<DatasetBatch> ReadShard(
         string path,
         IReadOnlyList<DatasetColumn> schema,
@@ -37,6 +39,20 @@ internal sealed class ShardReader : IDatasetReader
         long skip,
         long take,
         bool withLines = false
+    )
+    {
+        var decoded = Decode(path, columns, skip, take, withLines);
+        return skip == 0 && take == long.MaxValue && !withLines
+            ? SmallShards.Read(path, columns, decoded)
+            : decoded;
+    }
+
+    private static IEnumerable<DatasetBatch> Decode(
+        string path,
+        IReadOnlyList<DatasetColumn> columns,
+        long skip,
+        long take,
+        bool withLines
     )
     {
         using var file = new ParquetFileReader(path);

@@ -57,16 +57,20 @@ internal sealed class PerVersionScores
                 );
             }
         }
-        foreach (var part in parts)
-            evaluate(
-                part,
-                [
-                    scores.All,
-                    .. scores
-                        ._parts.Where(p => p.From <= part.Version && part.Version <= p.Until)
-                        .Select(p => p.Metrics),
-                ]
-            );
+        // Adjacent parts that count for the same scores are evaluated together, since every append adds a part.
+        for (var i = 0; i < parts.Count; )
+        {
+            var rows = parts[i];
+            var metrics = scores.MetricsOf(rows);
+            while (
+                ++i < parts.Count
+                && parts[i].Start == rows.Start + rows.Rows
+                && scores.MetricsOf(parts[i]).SequenceEqual(metrics)
+            )
+                rows = rows with { Rows = rows.Rows + parts[i].Rows };
+            evaluate(rows, metrics);
+        }
+
         return scores;
     }
 
@@ -91,6 +95,14 @@ internal sealed class PerVersionScores
                         before?.Find(part.From, part.Until) ?? new Dictionary<string, double>()
                     ),
                 }),
+        ];
+
+    private List<ModelMetrics> MetricsOf(RowPart rows) =>
+        [
+            All,
+            .. _parts
+                .Where(part => part.From <= rows.Version && rows.Version <= part.Until)
+                .Select(part => part.Metrics),
         ];
 
     private void Add(int? from, int? until, ModelPlan plan)

@@ -185,7 +185,7 @@ internal sealed partial class ModelGrain
                     .GetGrain<IModelReportGrain>($"{Name}@{number}")
                     .DeleteAsync(cancellationToken);
         }
-        await _state.CommitAsync(_state.Current with { Releasing = null });
+        await _state.CommitAsync(PurgedHistory.Trim(_state.Current) with { Releasing = null });
     }
 
     private void RequireVersion(int version)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Lineage;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 
@@ -9,6 +10,8 @@ namespace OrleansMl.Services.Lineage;
 /// <summary>Marks deleted resources in the lineage, and reduces purged ones to stubs. Every call is idempotent.</summary>
 internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, TimeProvider time)
 {
+    private const int KeptModelStubs = 100;
+
     public static bool IsPurged(Derivation step) => step is { DeletedAt: not null, Hash: "" };
 
     /// <summary>Returns the step that produced a node.</summary>
@@ -72,6 +75,26 @@ internal sealed class LineageStubs(ICatalog catalog, Derivations derivations, Ti
         }
 
         await WriteAsync(node, stub, cancellationToken);
+    }
+
+    /// <summary>
+    /// Removes the stub that a newly purged model version displaces, unless something was derived from it. The stubs of datasets stay,
+    /// because they record the files that the rows of later versions came from.
+    /// </summary>
+    public async Task ExpireAsync(ModelVersionId purged, CancellationToken cancellationToken)
+    {
+        if (purged.Version <= KeptModelStubs)
+            return;
+
+        var node = LineageNodeIds.Of(
+            new ModelVersionId(purged.Name, purged.Version - KeptModelStubs)
+        );
+        if (
+            await FindAsync(node, cancellationToken) is { } stub
+            && IsPurged(stub)
+            && !(await derivations.FindUsesAsync(node, cancellationToken)).Any()
+        )
+            await derivations.RemoveAsync(stub, cancellationToken);
     }
 
     /// <summary>Removes the lineage of a deleted project, which a later project with its name must not see.</summary>

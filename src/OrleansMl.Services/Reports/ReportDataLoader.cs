@@ -19,6 +19,10 @@ internal sealed class ReportDataLoader(
 {
     private const int MaxOtherColumns = 100;
 
+    // Starting a thread costs more than reading the shard of a small append.
+    private const int MaxInlineBytes = 8 << 10;
+    private const int MaxInlineRows = 256;
+
     // Scoring a photo takes about a tenth of a second.
     private const int ShortImageFiles = 200;
     private const int FullImageFiles = 5_000;
@@ -177,7 +181,12 @@ internal sealed class ReportDataLoader(
         {
             using var file = await artifacts.AcquireAsync(shard.Artifact, stop);
             using var batches = shards.ReadRows(file.Path, read, 0, long.MaxValue).GetEnumerator();
-            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, stop))
+            var isTiny = shard is { Bytes: <= MaxInlineBytes, Rows: <= MaxInlineRows };
+            while (
+                isTiny
+                    ? batches.MoveNext()
+                    : await ScoringCalls.OffPoolAsync(batches.MoveNext, stop)
+            )
             {
                 var batch = batches.Current;
                 foreach (var sample in samples)

@@ -156,6 +156,7 @@ internal sealed class ModelRule(
         {
             await cleanup.PurgeVersionAsync(new(name, version), cancellationToken);
             await stubs.PurgeAsync(resource.Key(), cancellationToken);
+            await stubs.ExpireAsync(new(name, version), cancellationToken);
         }
 
         if (
