@@ -1,3 +1,4 @@
+using System.Net;
 using OrleansMl.Client;
 using OrleansMl.Client.Federated;
 using OrleansMl.Contracts;
@@ -217,7 +218,7 @@ public sealed class Device : IDisposable
 
             if (outcome.RetryAfter >= DeviceSession.Pause)
                 _participation.Unload();
-            await Task.Delay(outcome.RetryAfter, _options.TimeProvider, cancellationToken);
+            await _participation.WaitAsync(_session, outcome, cancellationToken);
         }
     }
 
@@ -246,6 +247,13 @@ public sealed class Device : IDisposable
                 Reason = error.Message,
                 RetryAfter = error.RetryAfter ?? BackOff(),
             };
+        }
+        catch (OrleansMlException error)
+            when (error.Status is HttpStatusCode.Unauthorized && _session is not null)
+        {
+            // A restored cluster may have forgotten the device, which must then enrol again.
+            _session = null;
+            return new RoundOutcome { Reason = error.Message, RetryAfter = BackOff() };
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {

@@ -19,7 +19,12 @@ internal sealed class Participation(
     // Checking all examples would decode a whole photo library for a check-in that may get no task.
     private const int CheckedExamples = 16;
 
+    private static readonly TimeSpan RoundPoll = TimeSpan.FromSeconds(3);
+
     private (DeviceFile File, GraphModel Model)? _graphs;
+
+    /// <summary>The round that accepted this device's update, until it is known to have finished.</summary>
+    private int? _openRound;
 
     /// <exception cref="NotSupportedException">The device cannot run the job.</exception>
     public async Task<RoundOutcome> TakePartAsync(
@@ -42,6 +47,8 @@ internal sealed class Participation(
         try
         {
             var current = await downloads.GetModelAsync();
+            if (current.Round >= _openRound)
+                _openRound = null;
             if (current.Ended)
                 return await EndAsync(downloads, current, token);
 
@@ -75,6 +82,32 @@ internal sealed class Participation(
             // An app may ship before its job is submitted.
             return new RoundOutcome { Reason = error.Message, RetryAfter = DeviceSession.Pause };
         }
+    }
+
+    /// <summary>
+    /// Waits as long as an outcome says, or until the job or the device's last round has ended. In a small job, the next round needs the
+    /// same devices, and would stall while they wait.
+    /// </summary>
+    public async Task WaitAsync(
+        DeviceSession? session,
+        RoundOutcome outcome,
+        CancellationToken cancellationToken
+    )
+    {
+        _openRound = outcome.Round ?? _openRound;
+        var interval = _openRound is null ? DeviceSession.Pause : RoundPoll;
+        var left = outcome.RetryAfter;
+        for (; left > interval; left -= interval)
+        {
+            await Task.Delay(interval, options.TimeProvider, cancellationToken);
+            if (
+                session is not null
+                && options.MayTrain?.Invoke() is not false
+                && await HasAdvancedAsync(session, cancellationToken)
+            )
+                return;
+        }
+        await Task.Delay(left, options.TimeProvider, cancellationToken);
     }
 
     /// <summary>Frees the training graph's memory, but keeps the frozen encoder's outputs.</summary>
@@ -130,6 +163,23 @@ internal sealed class Participation(
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             );
+    }
+
+    private async Task<bool> HasAdvancedAsync(
+        DeviceSession session,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var model = await session.Connection.GetModelAsync(job, cancellationToken);
+            return model.Ended || model.Round >= _openRound;
+        }
+        catch (OrleansMlException)
+        {
+            // The next check-in reports a failure that lasts.
+            return false;
+        }
     }
 
     private DeviceGraph RequireSupport(DevicePlanModel model)

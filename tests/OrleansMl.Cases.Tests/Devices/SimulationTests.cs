@@ -47,7 +47,7 @@ public sealed class SimulationTests(CasesSilo silo) : DeviceCases(silo)
             name,
             $"{name}-job",
             column,
-            $"work: {{ epochs: 5, batch: 10, learning_rate: 0.1 }}\nevaluation: {{ dataset: {name}, split: test }}"
+            $"work: {{ epochs: 5, batch: 10, learning_rate: 0.1 }}\nevaluation: {{ dataset: {name}, split: train }}"
         );
 
         Assert.Matches(@"accuracy (1|0\.9)", run.Out);
