@@ -31,7 +31,7 @@ public sealed class FederatedEncoderTests(CasesSilo silo) : ColorCases(silo)
             model: { start: {{name}}, {{trained}}, {{Head}} }
             cohort: { size: 3, quorum: 3, overprovision: 1 }
             work: { epochs: 5, batch: 4, learning_rate: {{rate}} }
-            evaluation: { dataset: {{name}} }
+            evaluation: { dataset: {{name}}, split: train }
             stop: { rounds: 2 }
             seed: 1
             {{setting}}
