@@ -140,3 +140,25 @@ def test_a_pipeline_is_copied_into_a_project_with_its_models(bundle, silo, empty
     assert "default" in denied.stderr
     assert '"model": "shop.line-moved@1"' in copy.raw["pipeline"]
     pd.testing.assert_frame_equal(copy.predict(rows), client_of(silo).predict("moved-line", rows))
+
+
+def test_features_are_looked_up_where_the_view_exists_and_are_required_elsewhere(silo, empty):
+    client = client_of(silo)
+    client.import_dataset("moved-cities", pd.DataFrame({"city": ["Oslo", "Rome"], "rent": [1.5, 0.9]}))
+    client.save_feature_view("moved-cities", {"dataset": "moved-cities", "keys": ["city"]})
+    client.import_dataset("moved-keys", customers(5).drop(columns="review"))
+    run = client.train(
+        model="moved-joined",
+        dataset="moved-keys",
+        features=["moved-cities"],
+        input_features="all",
+        output_features=OUTPUTS,
+        trainer={"epochs": 1},
+    )
+    keys = pd.DataFrame({"age": [30.0], "city": ["Rome"]})
+
+    near, far = client.copy_model(run, "moved-near"), client.copy_model(run, "far", to=client_of(empty))
+
+    pd.testing.assert_frame_equal(near.predict(keys), client.predict(run, keys))
+    pd.testing.assert_frame_equal(far.predict(keys.assign(rent=0.9)), client.predict(run, keys))
+    assert empty.http("POST", "/api/v1/models/far/predict", {"instances": keys.to_dict("records")})[0] == 400

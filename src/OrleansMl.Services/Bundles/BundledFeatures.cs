@@ -51,22 +51,20 @@ public sealed class BundledFeatures(IGrainFactory grains, IProjects projects)
                 cancellationToken
             );
 
+        // If a disconnected input stayed optional, a request with only the keys would silently get imputed values.
         var inputs = signature.Inputs.Select(input =>
-            input with
-            {
-                Feature =
-                    input.Feature is { } feature && local[feature.View] is { } view
-                        ? feature with
-                        {
-                            View = view,
-                        }
-                        : null,
-            }
+            input.Feature is not { } feature ? input
+            : local[feature.View] is { } view
+                ? input with
+                {
+                    Feature = feature with { View = view },
+                }
+            : input with { Feature = null, AllowsMissing = false, Optional = false }
         );
         var notes = local
             .Where(view => view.Value is null)
             .Select(view =>
-                $"'{model}' cannot read a feature view with the name and definition of {view.Key}, so requests must include these inputs: {string.Join(", ", signature.Inputs.Where(input => input.Feature?.View == view.Key).Select(input => input.Name))}. To look them up by key, save or share the view and import the bundle again."
+                $"'{model}' cannot read a feature view with the name and definition of {view.Key}, so requests must include a value for each of these inputs: {string.Join(", ", signature.Inputs.Where(input => input.Feature?.View == view.Key).Select(input => input.Name))}. To look them up by key, save or share the view and import the bundle again."
             );
         return entry with
         {
