@@ -201,9 +201,7 @@ internal sealed class Participation(
         var model = new GraphModel(manifest, cache.Folder, options.Threads, spare);
         try
         {
-            model.Load(manifest.Training);
-            if (manifest.Features is { } encoder)
-                model.Load(encoder);
+            model.LoadTraining();
         }
         catch
         {

@@ -71,6 +71,15 @@ internal sealed class GraphModel : IDisposable
         }
     }
 
+    /// <summary>Loads the graphs that training needs, so that a missing operator shows before a round.</summary>
+    /// <exception cref="NotSupportedException">The runtime cannot load a graph.</exception>
+    public void LoadTraining()
+    {
+        Load(Manifest.Training);
+        if (Manifest.Features is { } encoder)
+            Load(encoder);
+    }
+
     /// <summary>Frees the sessions' memory. No graph may be running.</summary>
     public void Unload()
     {

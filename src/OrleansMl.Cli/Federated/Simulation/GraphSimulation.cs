@@ -41,7 +41,7 @@ internal sealed class GraphSimulation(CliSession session, SimulationSource sourc
                 threads: 1,
                 FeatureBytes
             );
-            _model.Load(_model.Manifest.Training);
+            _model.LoadTraining();
         }
         catch (NotSupportedException error) when (plan.Network is not null)
         {
