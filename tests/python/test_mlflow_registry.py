@@ -399,6 +399,10 @@ def test_a_version_in_use_cannot_be_deleted(client, silo, oml, fitted):
         client.delete_registered_model("used")
 
     save("pipeline save", "chain", pipeline("used@5"))
+    oml("retention", "pin", "model", "chain@1")
+    with pytest.raises(MlflowException, match="chain@1"):
+        client.delete_model_version("used", "1")
+    oml("retention", "unpin", "model", "chain@1")
     for version in "1", "4":
         client.delete_model_version("used", version)
 

@@ -9,7 +9,12 @@ internal static class DeletionText
     {
         var bytes = TextFormat.Bytes(result.Bytes);
         if (result.IsDryRun)
-            Print(session, result, "would delete", $"purging would free {bytes}");
+            Print(
+                session,
+                result,
+                result.PurgeAt is null ? "would purge" : "would delete",
+                $"purging would free {bytes}"
+            );
         else if (result is { PurgeAt: { } until, Resources: [var root, ..] })
             Print(
                 session,

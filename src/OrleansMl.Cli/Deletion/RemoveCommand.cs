@@ -91,6 +91,14 @@ internal static class RemoveCommand
                 return;
             }
 
+            // Without options, 'oml project rm' purges, and its dry run must show that.
+            if (
+                withoutOptions is not null
+                && resource(session).Kind == DeletionKinds.Project
+                && !options.Force
+            )
+                options = options with { Purge = true };
+
             var result = await session.Client.Deletion.DeleteAsync(
                 resource(session),
                 options,

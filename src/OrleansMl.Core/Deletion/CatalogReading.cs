@@ -48,13 +48,16 @@ public static class CatalogReading
             ),
         ];
 
-    /// <summary>Checks whether exactly this resource or version is pinned.</summary>
+    /// <summary>Checks whether a resource, or the model or dataset of a version, is pinned.</summary>
     public static async Task<bool> IsPinnedAsync(
         this ICatalog catalog,
         ResourceRef resource,
         CancellationToken cancellationToken
     ) =>
         (
-            await catalog.ListAllAsync(new(CatalogKinds.Pin, [], resource.Key()), cancellationToken)
-        ).Any(row => row.Key == resource.Key());
+            await catalog.ListAllAsync(
+                new(CatalogKinds.Pin, [], resource.Whole().Key()),
+                cancellationToken
+            )
+        ).Any(row => row.Key == resource.Key() || row.Key == resource.Whole().Key());
 }

@@ -180,6 +180,7 @@ internal static class ProjectEndpoints
     )
     {
         ProjectChanges.CheckName(project);
+        var change = Change(ProjectChangeKind.Delete, project, context);
         if (await DeletionEndpoints.HasTrashAsync(context, new(DeletionKinds.Project, project)))
             await DeletionEndpoints
                 .Service(context)
@@ -193,7 +194,7 @@ internal static class ProjectEndpoints
                 $"Project '{project}' cannot be deleted because it is not empty: it owns {resource}."
             );
 
-        var result = await ApplyAsync(Change(ProjectChangeKind.Delete, project, context), context);
+        var result = await ApplyAsync(change, context);
 
         // A later project of the same name must not find this one's deleted runs.
         await context

@@ -134,7 +134,11 @@ internal sealed partial class DatasetGrain
         var imports = await derivations
             .ListMadeAsync($"data/{Name}@", "import", cancellationToken)
             .ToListAsync(cancellationToken);
-        foreach (var step in imports.Where(step => Policy is not null && step.Text.Length > 0))
+        foreach (
+            var step in imports.Where(step =>
+                Policy is not null && (step.Text.Length > 0 || step.Sources is not null)
+            )
+        )
             await derivations.RemoveAsync(step, cancellationToken);
 
         foreach (var entry in _state.Current.Versions)

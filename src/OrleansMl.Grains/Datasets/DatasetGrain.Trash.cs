@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
@@ -42,6 +43,16 @@ internal sealed partial class DatasetGrain : ITrashableGrain
         var state = _state.Current;
         if (state.Trashed?.FirstOrDefault(each => each.Version == version) is not { } entry)
             return;
+
+        // Making the dataset private has removed the lineage of the versions in the trash.
+        if (
+            state.Privacy is not null
+            && await VersionGrain(entry.Version).GetAsync(cancellationToken) is { } manifest
+        )
+            await derivations.RecordAsync(
+                LineageNodeIds.Describe(Conceal(manifest)),
+                cancellationToken
+            );
 
         await _state.CommitAsync(
             state with

@@ -114,7 +114,7 @@ internal sealed partial class DeletionSweep(
         DateTimeOffset unusedSince,
         ClusterScan scan
     ) =>
-        await planner.PlanAsync(resource, scan) is { Description.IsRetained: false } plan
+        await planner.PlanAsync(resource, scan) is { IsRetained: false } plan
         && !(plan.Description.UsedUntil > unusedSince)
         && plan.FindRejection(force: false, projects) is null
             ? plan

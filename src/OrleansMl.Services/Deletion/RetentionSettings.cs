@@ -76,11 +76,23 @@ public sealed class RetentionSettings(ICatalog catalog, TimeProvider time)
     internal Task PinAsync(ResourceRef resource, string by, CancellationToken cancellationToken) =>
         PutAsync(CatalogKinds.Pin, resource, policy: null, by, cancellationToken);
 
-    internal Task ForgetAsync(ResourceRef resource, CancellationToken cancellationToken) =>
-        Task.WhenAll(
-            RemovePolicyAsync(resource, cancellationToken),
-            UnpinAsync(resource, cancellationToken)
-        );
+    /// <summary>Removes the policy and the pin of a purged resource. A policy that was set after the deletion is meant for a successor.</summary>
+    internal async Task ForgetAsync(
+        ResourceRef resource,
+        DateTimeOffset deletedAt,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var kind in (string[])[CatalogKinds.Retention, CatalogKinds.Pin])
+        {
+            if (
+                (await catalog.ListAllAsync(new(kind, [], resource.Key()), cancellationToken)).Any(
+                    row => row.Key == resource.Key() && row.CreatedAt <= deletedAt
+                )
+            )
+                await catalog.RemoveAsync(kind, resource.Key(), cancellationToken);
+        }
+    }
 
     private async Task<RetentionSetting> PutAsync(
         string kind,

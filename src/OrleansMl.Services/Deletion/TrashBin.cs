@@ -116,7 +116,7 @@ internal sealed class TrashBin(
                 || await rule.DescribeAsync(row.Resource, planner.BeginScan(cancellationToken))
                     is null
             )
-                await settings.ForgetAsync(row.Resource, cancellationToken);
+                await settings.ForgetAsync(row.Resource, row.Entry.DeletedAt, cancellationToken);
             await rows.RemoveAsync(row.Resource, cancellationToken);
         }
 

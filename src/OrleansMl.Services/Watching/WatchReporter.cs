@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving;
@@ -82,6 +83,11 @@ internal sealed partial class WatchReporter(
                 counter.DropThrough(receipt.DurableThrough);
             else
                 watcher.Forget(version.Version);
+        }
+        catch (NotFoundException)
+        {
+            // The version or its model was deleted.
+            watcher.Forget(version.Version);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {

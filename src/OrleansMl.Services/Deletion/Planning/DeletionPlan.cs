@@ -19,6 +19,10 @@ internal sealed class DeletionPlan(ResourceRef root)
 
     public ResourceDescription Description => Items[root].Description;
 
+    /// <summary>Whether retention policies keep the resource although a user may delete it.</summary>
+    public bool IsRetained =>
+        Description.IsRetained || Description.Dependents.Any(each => each.Retains);
+
     /// <summary>Checks whether a dependent is left after the deletion.</summary>
     public bool Survives(Dependent dependent) =>
         dependent.Resource is null || !Items.ContainsKey(dependent.Resource);

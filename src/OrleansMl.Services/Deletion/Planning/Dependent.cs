@@ -11,4 +11,7 @@ internal sealed record Dependent(
 {
     public Dependent(ResourceRef resource)
         : this($"{resource}", resource) { }
+
+    /// <summary>Whether retention policies keep the resource for this dependent, even if it does not block a deletion.</summary>
+    public bool Retains { get; init; }
 }

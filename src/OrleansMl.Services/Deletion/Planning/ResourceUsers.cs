@@ -20,6 +20,7 @@ using OrleansMl.Core.Search;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Trust;
 using OrleansMl.Services.Features;
+using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Traffic;
 using OrleansMl.Services.Work;
 
@@ -30,6 +31,7 @@ internal sealed partial class ResourceUsers(
     IGrainFactory grains,
     IConsumerGroups groups,
     IProjects projects,
+    Derivations derivations,
     IEnumerable<WorkKind> kinds
 )
 {
@@ -49,14 +51,10 @@ internal sealed partial class ResourceUsers(
         );
         var usages = await scan.OnceAsync(
             "usages",
-            () =>
-                ListPipelinesAsync(scan)
-                    .Concat(ListViewsAsync(scan))
-                    .Concat(ListAutomationAsync(scan))
-                    .Concat(ListJobsAsync(scan))
-                    .Concat(ListTasksAsync(scan))
-                    .ToLookupAsync(usage => usage.Name, cancellationToken: scan.Token)
-                    .AsTask()
+            async () =>
+                (await ListPipelinesAsync(scan).ToListAsync(scan.Token))
+                    .Concat(await ListOthersAsync(scan))
+                    .ToLookup(usage => usage.Name)
         );
 
         return from usage in usages[name]
@@ -97,35 +95,85 @@ internal sealed partial class ResourceUsers(
                 (await grains.GetGrain<IModelServingGrain>(model).GetAsync(scan.Token)).Policy
         );
 
-    // Pipelines keep all their versions, so only the newest and those that an alias or a traffic policy names count.
+    /// <summary>Checks whether a model version gets requests, is pinned, or is named by a definition or a running job.</summary>
+    public async Task<bool> IsActiveAsync(ResourceRef version, ClusterScan scan)
+    {
+        var whole = version.Whole();
+        var model = await scan.OnceAsync(
+            whole.Name,
+            () => grains.GetGrain<IModelGrain>(whole.Name).GetAsync(scan.Token)
+        );
+        if (version.Version() is not { } number || model?.HasVersion(number) != true)
+            return false;
+
+        return model
+                .Aliases.Values.Append(model.LatestVersion)
+                .Concat(await ListRoutedAsync(model, scan))
+                .Contains(number)
+            || (await scan.ReadAsync<RetentionSetting>(CatalogKinds.Pin)).Any(pin =>
+                pin.Resource == version || pin.Resource == whole
+            )
+            || (await ListOthersAsync(scan)).Exists(usage =>
+                usage.Target == version.Name && usage.Kind is null or ResourceKind.Model
+            );
+    }
+
+    private Task<List<ResourceUsage>> ListOthersAsync(ClusterScan scan) =>
+        scan.OnceAsync(
+            "others",
+            () =>
+                ListViewsAsync(scan)
+                    .Concat(ListAutomationAsync(scan))
+                    .Concat(ListJobsAsync(scan))
+                    .Concat(ListTasksAsync(scan))
+                    .ToListAsync(scan.Token)
+                    .AsTask()
+        );
+
+    // Only a pipeline's active versions block a deletion, but retention must not break any, even in the trash.
     private async IAsyncEnumerable<ResourceUsage> ListPipelinesAsync(ClusterScan scan)
     {
-        foreach (var summary in await scan.ReadAsync<ModelSummary>(CatalogKinds.Model))
+        var versions = await derivations
+            .ListMadeAsync("model/", "pipeline", scan.Token)
+            .Where(step => !LineageStubs.IsPurged(step))
+            .Select(step => step.Made["model/".Length..])
+            .ToListAsync(scan.Token);
+
+        // Versions of release 0.1.0 may have no lineage.
+        foreach (
+            var pipeline in (await scan.ReadAsync<ModelSummary>(CatalogKinds.Model)).Where(model =>
+                model.IsPipeline
+            )
+        )
+            versions.AddRange(
+                (
+                    await scan.ReadAsync<ModelVersionSummary>(
+                        CatalogKinds.ModelVersion,
+                        $"{pipeline.Name}@"
+                    )
+                ).Select(version => $"{version.Id}")
+            );
+
+        foreach (var id in versions.Distinct())
         {
-            var grain = grains.GetGrain<IModelGrain>(summary.Name);
-            if (!summary.IsPipeline || await grain.GetAsync(scan.Token) is not { } pipeline)
+            if (
+                await grains.GetGrain<IModelVersionGrain>(id).GetAsync(scan.Token)
+                    is not { Pipeline: { } text }
+                || !PipelineDocument.TryParse(text, out var document, out _)
+            )
                 continue;
 
-            foreach (
-                var number in pipeline
-                    .Aliases.Values.Append(pipeline.LatestVersion)
-                    .Union(await ListRoutedAsync(pipeline, scan))
+            var version = new ResourceRef(DeletionKinds.Model, id);
+            var user = new Dependent(
+                $"pipeline '{id}'",
+                version,
+                await IsActiveAsync(version, scan)
             )
             {
-                if (
-                    await grain.GetVersionAsync(number, scan.Token)
-                        is not { Pipeline: { } text } saved
-                    || !PipelineDocument.TryParse(text, out var document, out _)
-                )
-                    continue;
-
-                var user = new Dependent(
-                    $"pipeline '{saved.Id}'",
-                    new(DeletionKinds.Model, $"{saved.Id}")
-                );
-                foreach (var model in document.Models)
-                    yield return new(user, ResourceKind.Model, $"{model}");
-            }
+                Retains = true,
+            };
+            foreach (var model in document.Models)
+                yield return new(user, ResourceKind.Model, $"{model}");
         }
     }
 

@@ -147,8 +147,17 @@ internal sealed class DatasetRule(
 
         foreach (var step in await derivations.FindUsesAsync(NodeOf(version), scan.Token))
         {
-            if (step.DeletedAt is null && step.Made.Split('/') is ["data", var derived])
-                dependents.Add(new(new ResourceRef(Kind, derived)) { IsBlocking = false });
+            if (step.DeletedAt is not null || step.Made.Split('/') is not ["data", var name])
+                continue;
+
+            // A model that uses features holds only the joined training set, but retraining it needs the source.
+            var derived = new ResourceRef(Kind, name);
+            var isTrainingSet =
+                step.Operation == "join"
+                && (await GetAsync(derived, scan))?.Holds.Any(hold =>
+                    hold.Version == derived.Version()
+                ) == true;
+            dependents.Add(new(derived) { IsBlocking = false, Retains = isTrainingSet });
         }
 
         return dependents;

@@ -44,7 +44,7 @@ internal sealed class FeatureViewRule(
                     && step.DeletedAt is null
                 )
                     dependents.Add(
-                        new($"model {model.Name}", model, await IsServedAsync(model, scan))
+                        new($"model {model.Name}", model, await users.IsActiveAsync(model, scan))
                     );
             }
         }
@@ -56,11 +56,4 @@ internal sealed class FeatureViewRule(
         ResourceRef resource,
         CancellationToken cancellationToken
     ) => Task.FromResult<IReadOnlyList<string>>([$"feature/{resource.Name}@"]);
-
-    private async Task<bool> IsServedAsync(ResourceRef version, ClusterScan scan) =>
-        await Grains.GetGrain<IModelGrain>(version.Whole().Name).GetAsync(scan.Token) is { } model
-        && model
-            .Aliases.Values.Append(model.LatestVersion)
-            .Concat(await users.ListRoutedAsync(model, scan))
-            .Any(number => number == version.Version());
 }

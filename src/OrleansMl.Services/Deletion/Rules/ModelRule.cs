@@ -236,14 +236,33 @@ internal sealed class ModelRule(
             each.Version == version && each.Stage is "Staging" or "Production"
         );
 
-    private async Task<IEnumerable<Dependent>> FindDerivedAsync(
-        ResourceRef version,
-        ClusterScan scan
-    ) =>
-        from step in await derivations.FindUsesAsync(version.Key(), scan.Token)
-        let derived = ResourceRefs.OfHolder(step.Made)
-        where step.DeletedAt is null && derived?.Kind == Kind
-        select new Dependent(derived) { IsBlocking = false };
+    private async Task<List<Dependent>> FindDerivedAsync(ResourceRef version, ClusterScan scan)
+    {
+        List<Dependent> dependents = [];
+        foreach (var step in await derivations.FindUsesAsync(version.Key(), scan.Token))
+        {
+            if (
+                LineageStubs.IsPurged(step)
+                || ResourceRefs.OfHolder(step.Made) is not { Kind: DeletionKinds.Model } derived
+            )
+                continue;
+
+            // Fine-tuning a version needs its encoders and its unquantized original, but not the version that it started from.
+            if (
+                await Grains.GetGrain<IModelVersionGrain>(derived.Name).GetAsync(scan.Token) is
+                { Lineage: var lineage }
+            )
+                dependents.Add(
+                    new(derived)
+                    {
+                        IsBlocking = false,
+                        Retains = $"{lineage.Parent}" != version.Name,
+                    }
+                );
+        }
+
+        return dependents;
+    }
 
     private static Task<IReadOnlyList<ModelVersionSummary>> ListServedAsync(
         ResourceRef resource,

@@ -121,7 +121,7 @@ internal sealed class ProjectRule(
                 setting.Resource == project
                 || setting.Resource.Name.StartsWith(prefix, StringComparison.Ordinal)
             )
-                await settings.ForgetAsync(setting.Resource, cancellationToken);
+                await settings.ForgetAsync(setting.Resource, setting.SetAt, cancellationToken);
         }
     }
 
