@@ -36,4 +36,8 @@ public sealed record BundleOrigin
     /// <summary>The file that replaces the training data for drift monitoring and explanations; null if the bundle had none.</summary>
     [Id(6)]
     public ArtifactId? Reference { get; init; }
+
+    /// <summary>The model or pipeline of this cluster whose import brought the version as a dependency; null if the version was imported itself.</summary>
+    [Id(7)]
+    public string? DependencyOf { get; init; }
 }

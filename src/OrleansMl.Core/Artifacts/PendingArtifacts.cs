@@ -18,7 +18,11 @@ public sealed class PendingArtifacts(TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(ArtifactId Id, ArtifactWriteScope? Scope), long> _storedAt = [];
+    private readonly Dictionary<Guid, Claim> _claims = [];
     private int _pruneCount = MinPruneCount;
+
+    /// <summary>How long a claim delays writers if its collection never releases it.</summary>
+    public static TimeSpan ClaimLifetime { get; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Protects a file. Call it before the file becomes visible in the store.</summary>
     public void Add(ArtifactId id)
@@ -29,6 +33,25 @@ public sealed class PendingArtifacts(TimeProvider time)
             if (_storedAt.Count >= _pruneCount)
                 Prune();
         }
+    }
+
+    /// <summary>Protects a file like <see cref="Add"/>, and waits for the collections that may already be deleting it.</summary>
+    public async Task AddAndWaitAsync(ArtifactId id, CancellationToken cancellationToken)
+    {
+        Add(id);
+        Task[] releases;
+        lock (_lock)
+            releases =
+            [
+                .. _claims
+                    .Values.Where(claim => claim.Files.Contains(id) && !IsExpired(claim))
+                    .Select(claim => claim.Released.Task),
+            ];
+
+        await Task.WhenAll(releases)
+            .WaitAsync(ClaimLifetime, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     /// <summary>Ends the protection of files that were stored outside a scope, now that a reference protects them.</summary>
@@ -42,12 +65,28 @@ public sealed class PendingArtifacts(TimeProvider time)
     }
 
     /// <summary>Returns the candidates that are protected.</summary>
-    public ArtifactId[] Find(IEnumerable<ArtifactId> candidates)
+    /// <param name="candidates">The files that a collection wants to delete.</param>
+    /// <param name="collection">If set, that collection claims the other candidates, and releases its previous claim.</param>
+    public ArtifactId[] Find(IReadOnlyCollection<ArtifactId> candidates, Guid? collection = null)
     {
         lock (_lock)
         {
             Prune();
-            return [.. _storedAt.Keys.Select(key => key.Id).Intersect(candidates)];
+            ArtifactId[] pending = [.. _storedAt.Keys.Select(key => key.Id).Intersect(candidates)];
+
+            foreach (
+                var (id, claim) in _claims.Where(each =>
+                    each.Key == collection || IsExpired(each.Value)
+                )
+            )
+            {
+                claim.Released.SetResult();
+                _claims.Remove(id);
+            }
+
+            if (collection is { } claimant && candidates.Count > 0)
+                _claims[claimant] = new([.. candidates.Except(pending)], time.GetTimestamp());
+            return pending;
         }
     }
 
@@ -64,5 +103,13 @@ public sealed class PendingArtifacts(TimeProvider time)
         }
 
         _pruneCount = Math.Max(MinPruneCount, 2 * _storedAt.Count);
+    }
+
+    private bool IsExpired(Claim claim) => time.GetElapsedTime(claim.At) > ClaimLifetime;
+
+    private sealed record Claim(HashSet<ArtifactId> Files, long At)
+    {
+        public TaskCompletionSource Released { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

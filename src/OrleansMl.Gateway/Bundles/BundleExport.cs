@@ -57,9 +57,14 @@ internal sealed class BundleExport(
                 ),
             ],
         };
-        spool.RequireSpace(
-            await sizes.SumAsync(manifest.GetFiles().Except(_generated.Keys), Aborted)
-        );
+        var bytes = await sizes.SumAsync(manifest.GetFiles().Except(_generated.Keys), Aborted);
+        if (bytes > context.Options.MaxModelBytes)
+            throw RequestException.TooLarge(
+                "The bundle",
+                context.Options.MaxModelBytes,
+                nameof(GatewayOptions.MaxModelBytes)
+            );
+        spool.RequireSpace(bytes);
 
         var path = folder.NextFile();
         return (root, path, await BundleArchive.WriteAsync(path, manifest, OpenAsync, Aborted));

@@ -121,8 +121,10 @@ internal sealed class BundleImport(
         // A new version could take over the requests of a model that the caller did not name.
         if (
             entry.Suffix.Length > 0
-            && await grain.GetVersionAsync(existing.LatestVersion, Aborted)
-                is not { Lineage.Bundle: not null }
+            && (await grain.GetVersionAsync(existing.LatestVersion, Aborted))
+                ?.Lineage
+                .Bundle
+                ?.DependencyOf != TargetOf(name, entry)
         )
             throw new ConflictException(
                 $"The bundle's version {entry.Version.Id} would be imported as '{name}', but an unrelated model has that name. Choose another name."
@@ -158,7 +160,7 @@ internal sealed class BundleImport(
             Weights = source.Weights,
             Golden = source.Golden,
             Signature = source.Signature,
-            Lineage = LineageOf(source),
+            Lineage = LineageOf(source, TargetOf(name, entry)),
             Evaluations = source.Evaluations,
             Warnings = source.Warnings,
             Unbatched = source.Unbatched,
@@ -190,14 +192,18 @@ internal sealed class BundleImport(
         return version;
     }
 
+    /// <summary>Returns the name that a dependency's name was derived from; null for the exported version.</summary>
+    private static string? TargetOf(string name, BundleEntry entry) =>
+        entry.Suffix.Length == 0 ? null : name[..^(entry.Suffix.Length + 1)];
+
     // Datasets, runs and versions of the same names in this cluster are unrelated, so no link to them is kept.
-    private ModelLineage LineageOf(ModelVersionSnapshot source)
+    private ModelLineage LineageOf(ModelVersionSnapshot source, string? dependencyOf)
     {
         var lineage = source.Lineage;
         var origin = lineage.Bundle!;
         return new ModelLineage
         {
-            Bundle = origin,
+            Bundle = origin with { DependencyOf = dependencyOf },
             Source =
                 $"a bundle of {origin.Version}{(origin.Dataset is { } dataset ? $", trained on {dataset}" : "")}{(origin.Run is { } run ? $" by run {run}" : "")}",
             Config = lineage.Config,

@@ -13,6 +13,7 @@ internal sealed class StorageUsageReader(
     IProjects projects,
     ProjectFiles stored,
     ArtifactSizes sizes,
+    PrivateDatasets privateDatasets,
     IArtifactReferences references,
     StorageMaintenance maintenance,
     IDatabaseMaintenance? database = null,
@@ -52,6 +53,18 @@ internal sealed class StorageUsageReader(
             .ToList();
 
         var listed = resources.FindAll(resource => kind is null || resource.Kind == kind);
+
+        // The size of a private dataset would reveal how many rows each append added.
+        if (await privateDatasets.AnyAsync(cancellationToken))
+            listed = await listed
+                .ToAsyncEnumerable()
+                .Where(
+                    async (resource, token) =>
+                        resource.Kind != "dataset"
+                        || !await privateDatasets.ContainsAsync(resource.Name, token)
+                )
+                .ToListAsync(cancellationToken);
+
         return new ProjectStorageUsage
         {
             Project = project,

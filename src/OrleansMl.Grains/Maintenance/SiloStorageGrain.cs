@@ -20,8 +20,9 @@ internal sealed class SiloStorageGrain(
 {
     public Task<ArtifactId[]> FindPendingAsync(
         ArtifactId[] candidates,
+        Guid? collection,
         CancellationToken cancellationToken
-    ) => Task.FromResult(pending.Find(candidates));
+    ) => Task.FromResult(pending.Find(candidates, collection));
 
     // Scanning a folder must not block this grain, which the other silos' collections call meanwhile.
     public Task<GarbageCollectionResult> CollectAsync(
@@ -36,7 +37,7 @@ internal sealed class SiloStorageGrain(
                     : collector.CollectAsync(
                         only,
                         dryRun,
-                        files => silos.FindPendingAsync(files, cancellationToken),
+                        files => silos.FindPendingAsync(files, collection: null, cancellationToken),
                         cancellationToken
                     ),
             cancellationToken

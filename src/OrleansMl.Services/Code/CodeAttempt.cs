@@ -174,6 +174,7 @@ internal sealed class CodeAttempt(
         CodeResult? failed = null
     )
     {
+        using var writes = new ArtifactWriteScope();
         var log = Log.ToMemory();
         if (log.Length > _savedLogBytes)
         {

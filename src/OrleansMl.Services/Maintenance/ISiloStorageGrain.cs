@@ -6,10 +6,11 @@ namespace OrleansMl.Services.Maintenance;
 [Alias("oml.ISiloStorageGrain")]
 internal interface ISiloStorageGrain : IGrainWithStringKey
 {
-    /// <summary>Returns the candidates that running work on this silo may still reference.</summary>
+    /// <inheritdoc cref="Core.Artifacts.PendingArtifacts.Find"/>
     [Alias("FindPending")]
     Task<ArtifactId[]> FindPendingAsync(
         ArtifactId[] candidates,
+        Guid? collection,
         CancellationToken cancellationToken
     );
 

@@ -15,11 +15,12 @@ internal sealed class SiloStorages(
     /// <summary>Returns the candidates that running work on any silo may still reference.</summary>
     public async Task<IReadOnlySet<ArtifactId>> FindPendingAsync(
         ArtifactId[] candidates,
+        Guid? collection,
         CancellationToken cancellationToken
     )
     {
         var pending = await CallAllAsync(silo =>
-            silo.FindPendingAsync(candidates, cancellationToken)
+            silo.FindPendingAsync(candidates, collection, cancellationToken)
         );
         return pending.SelectMany(files => files).ToHashSet();
     }

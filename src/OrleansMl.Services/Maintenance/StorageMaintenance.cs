@@ -92,12 +92,7 @@ public sealed class StorageMaintenance(
 
         var silos = services.GetRequiredService<SiloStorages>();
         var shared = collector.IsStoreShared
-            ? await collector.CollectAsync(
-                only,
-                dryRun,
-                files => silos.FindPendingAsync(files, cancellationToken),
-                cancellationToken
-            )
+            ? await CollectSharedAsync(collector, silos, only, dryRun, cancellationToken)
             : new();
         if (collector.IsStoreShared && dryRun)
             return shared;
@@ -106,6 +101,27 @@ public sealed class StorageMaintenance(
             shared,
             .. await silos.CallAllAsync(silo => silo.CollectAsync(only, dryRun, cancellationToken)),
         ]);
+    }
+
+    private static async Task<GarbageCollectionResult> CollectSharedAsync(
+        IImmediateCollector collector,
+        SiloStorages silos,
+        ArtifactId[]? only,
+        bool dryRun,
+        CancellationToken cancellationToken
+    )
+    {
+        Guid? collection = dryRun ? null : Guid.NewGuid();
+        var result = await collector.CollectAsync(
+            only,
+            dryRun,
+            files => silos.FindPendingAsync(files, collection, cancellationToken),
+            cancellationToken
+        );
+
+        // Releases the last claim. After a failure, a deletion may still be under way, so the claim is left to expire.
+        await silos.FindPendingAsync([], collection, cancellationToken);
+        return result;
     }
 
     private static GarbageCollectionResult Sum(List<GarbageCollectionResult> results) =>

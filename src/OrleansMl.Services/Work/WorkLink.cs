@@ -34,6 +34,7 @@ internal sealed class WorkLink(IWorkItem item, int attempt, IArtifactStore store
         CancellationToken cancellationToken
     )
     {
+        using var writes = new ArtifactWriteScope();
         var stored = await store.PutAsync(content, cancellationToken);
         var file = new WorkFile
         {

@@ -63,6 +63,8 @@ internal sealed partial class AttemptReporter
         CancellationToken cancellationToken
     )
     {
+        using var writes = new ArtifactWriteScope();
+
         var result = await StoreAsync(outcome, cancellationToken);
         var directive = await CallAsync(
             token => _grain.CompleteAsync(result, token),
@@ -75,6 +77,8 @@ internal sealed partial class AttemptReporter
     /// <summary>Stores a model's files and registers it, while the attempt goes on.</summary>
     public async Task PublishAsync(TrainingOutcome outcome, CancellationToken cancellationToken)
     {
+        using var writes = new ArtifactWriteScope();
+
         var result = await StoreAsync(outcome, cancellationToken);
         await CallAsync(token => _grain.PublishAsync(result, token), cancellationToken);
     }
@@ -115,6 +119,9 @@ internal sealed partial class AttemptReporter
         CancellationToken cancellationToken
     )
     {
+        // The attempt's own scope would keep replaced checkpoints from being collected while it runs.
+        using var writes = new ArtifactWriteScope();
+
         var directive = AttemptDirective.Continue;
         if (batch.Progress is { } progress)
         {

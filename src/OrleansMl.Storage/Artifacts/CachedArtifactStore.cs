@@ -48,7 +48,8 @@ internal sealed partial class CachedArtifactStore
     {
         await _loaded.Value;
         using var staged = await _cache.StageAsync(content, cancellationToken);
-        _cache.Pending?.Add(staged.Id);
+        if (_cache.Pending is { } pending)
+            await pending.AddAndWaitAsync(staged.Id, cancellationToken);
         var info = _remote is IStagedArtifactStore direct
             ? await direct.PutStagedAsync(staged, cancellationToken)
             : await _remote.PutAsync(staged.OpenRead(), cancellationToken);

@@ -8,7 +8,8 @@ namespace OrleansMl.Storage.Maintenance;
 /// <remarks>
 /// The order of the steps makes this safe without comparing clocks: read a file's timestamp, check that no silo has the file pending,
 /// check that it has no reference, and delete it only if its timestamp is unchanged. A writer that began before the second step is
-/// still pending or has added its reference. A later writer changes the timestamp.
+/// still pending or has added its reference. A later writer changes the timestamp. S3 cannot compare and delete in one step, so the
+/// second step also claims the files of a shared store, and later writers wait until the claim is released.
 /// </remarks>
 internal sealed class ImmediateCollector(
     IArtifactStore store,
@@ -18,6 +19,7 @@ internal sealed class ImmediateCollector(
 ) : IImmediateCollector
 {
     private const int BatchSize = 5_000;
+    private const int FilesPerClaim = 100;
 
     // A later write must get a later timestamp, and S3 has a resolution of one second.
     private static readonly TimeSpan S3Resolution = TimeSpan.FromMilliseconds(1_100);
@@ -42,40 +44,27 @@ internal sealed class ImmediateCollector(
         var total = new GarbageCollectionResult();
         await foreach (var batch in files.Chunk(BatchSize).WithCancellation(cancellationToken))
         {
-            ArtifactId[] candidates =
-            [
-                .. await references.FindUnreferencedAsync(
-                    [.. batch.Select(file => file.Id)],
-                    cancellationToken
-                ),
-            ];
-            if (candidates.Length == 0)
+            var unreferenced = await references.FindUnreferencedAsync(
+                [.. batch.Select(file => file.Id)],
+                cancellationToken
+            );
+            if (unreferenced.Count == 0)
                 continue;
 
             if (_origin is S3ArtifactStore && !dryRun)
                 await Task.Delay(S3Resolution, time, cancellationToken);
-            var pending = await findPending(candidates);
-            var garbage = await references.FindUnreferencedAsync(candidates, cancellationToken);
-
-            foreach (var file in batch.Where(file => garbage.Contains(file.Id)))
-            {
-                if (
-                    !pending.Contains(file.Id)
-                    && await TryDeleteAsync(file, dryRun, cancellationToken)
-                )
-                    total = total with
-                    {
-                        DeletedFiles = total.DeletedFiles + 1,
-                        DeletedBytes = total.DeletedBytes + file.Bytes,
-                    };
-                // A concurrent collection may have deleted the file first.
-                else if (await _origin.FindAsync(file.Id, cancellationToken) is not null)
-                    total = total with
-                    {
-                        KeptFiles = total.KeptFiles + 1,
-                        KeptBytes = total.KeptBytes + file.Bytes,
-                    };
-            }
+            foreach (
+                var candidates in batch
+                    .Where(file => unreferenced.Contains(file.Id))
+                    .Chunk(FilesPerClaim)
+            )
+                total = await DeleteAsync(
+                    candidates,
+                    total,
+                    dryRun,
+                    findPending,
+                    cancellationToken
+                );
         }
 
         return total;
@@ -90,6 +79,43 @@ internal sealed class ImmediateCollector(
             ? await cache.TrimAsync(references, only, cancellationToken)
             : [];
         return new() { KeptFiles = kept.Count, KeptBytes = kept.Sum(file => file.Bytes) };
+    }
+
+    private async Task<GarbageCollectionResult> DeleteAsync(
+        ArtifactInfo[] files,
+        GarbageCollectionResult total,
+        bool dryRun,
+        Func<ArtifactId[], Task<IReadOnlySet<ArtifactId>>> findPending,
+        CancellationToken cancellationToken
+    )
+    {
+        var claimedAt = time.GetTimestamp();
+        var ids = Array.ConvertAll(files, file => file.Id);
+        var pending = await findPending(ids);
+        var garbage = await references.FindUnreferencedAsync(ids, cancellationToken);
+
+        foreach (var file in files.Where(file => garbage.Contains(file.Id)))
+        {
+            if (
+                !pending.Contains(file.Id)
+                && time.GetElapsedTime(claimedAt) < PendingArtifacts.ClaimLifetime / 2
+                && await TryDeleteAsync(file, dryRun, cancellationToken)
+            )
+                total = total with
+                {
+                    DeletedFiles = total.DeletedFiles + 1,
+                    DeletedBytes = total.DeletedBytes + file.Bytes,
+                };
+            // A concurrent collection may have deleted the file first.
+            else if (await _origin.FindAsync(file.Id, cancellationToken) is not null)
+                total = total with
+                {
+                    KeptFiles = total.KeptFiles + 1,
+                    KeptBytes = total.KeptBytes + file.Bytes,
+                };
+        }
+
+        return total;
     }
 
     private async Task<bool> TryDeleteAsync(

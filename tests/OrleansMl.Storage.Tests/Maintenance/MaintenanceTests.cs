@@ -58,6 +58,20 @@ public sealed class MaintenanceTests(PostgresServer postgres)
     }
 
     [Fact]
+    public async Task A_writer_waits_for_the_collection_that_claimed_its_file()
+    {
+        var pending = new PendingArtifacts(TimeProvider.System);
+        var (file, collection) = (ArtifactId.Of([1]), Guid.NewGuid());
+        Assert.Empty(pending.Find([file], collection));
+
+        var write = pending.AddAndWaitAsync(file, Token);
+
+        Assert.False(write.IsCompleted);
+        Assert.Equal([file], pending.Find([file], collection));
+        await write;
+    }
+
+    [Fact]
     public async Task Compaction_removes_deleted_rows_from_the_SQLite_file_and_its_log()
     {
         await using var db = await TestDatabase.CreateAsync(DatabaseProvider.Sqlite, postgres);
