@@ -77,7 +77,8 @@ public sealed class DeviceSession
                 $"{nameof(options.LongPollTimeout)} must be 0 to 60 s."
             );
         var secret = await options.Store.ReadAsync(SecretEntry, cancellationToken);
-        if (secret?.Length != SecretBytes)
+        var isNew = secret?.Length != SecretBytes;
+        if (isNew)
         {
             secret = RandomNumberGenerator.GetBytes(SecretBytes);
             // Before it is used: what the cluster knows must not be lost here.
@@ -92,7 +93,16 @@ public sealed class DeviceSession
                 Attestation = options.Attestation,
             }
         );
-        await connection.RegisterAsync(options.EnrolmentToken, cancellationToken);
+
+        try
+        {
+            await connection.RegisterAsync(options.EnrolmentToken, cancellationToken);
+        }
+        catch (OrleansMlException error) when (!isNew && error.Reason == "enrolment_expired")
+        {
+            // An enrolled device outlives the token that came with its app.
+            await connection.RegisterAsync(enrolmentToken: null, cancellationToken);
+        }
         return new DeviceSession(options, connection);
     }
 

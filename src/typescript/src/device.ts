@@ -155,7 +155,8 @@ export class Device {
         const deadline = performance.now() + task.remainingSeconds * 1000;
         const checkpoint = async () => {
             await connection.checkpoint();
-            if (performance.now() > deadline) {
+            // FedBuff accepts updates of earlier rounds.
+            if (task.plan.strategy !== "fedbuff" && performance.now() > deadline) {
                 throw new PausedError(`Round ${task.round} reached its deadline before the device finished training.`);
             }
         };

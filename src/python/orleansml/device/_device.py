@@ -5,7 +5,7 @@ import os
 import random
 import threading
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -15,7 +15,7 @@ from safetensors.numpy import save
 
 from .._bodies import given, json_body
 from .._transport import Json
-from ..errors import InvalidInputError, NotFoundError, OrleansMlError, UnavailableError
+from ..errors import ConflictError, InvalidInputError, NotFoundError, OrleansMlError, UnavailableError
 from ._connection import Connection
 from ._custom_training import FlowerTraining, TorchTraining
 from ._examples import Examples, as_examples
@@ -33,7 +33,9 @@ _log = logging.getLogger("orleansml.device")
 _CAPABILITIES = ["graph", "int8", "int4", "top_k", "random_mask", "noise", "secure"]
 _TASK_REJECTIONS = {403, 404, 409, 413, 422}
 _PAUSE_SECONDS = 30.0
-_LONG_POLL_SECONDS = 5
+_POLL_SECONDS = 5.0
+_LONG_POLL_SECONDS = 15
+_CHECKED_EXAMPLES = 16
 
 
 @dataclass(frozen=True)
@@ -92,6 +94,7 @@ class Device:
         self._model = LocalModel(job, self._store, FileCache(self._store.folder / "files", self._connection), threads)
         self._round = self._model.store.child("round")
         self._failures = 0
+        self._awaited_round = 0
 
     def enrol(self) -> int:
         """Registers the device if necessary, and returns its number. The other methods do this too."""
@@ -111,7 +114,7 @@ class Device:
             outcome = self._attempt(interruption, _LONG_POLL_SECONDS)
             if on_outcome is not None:
                 on_outcome(outcome)
-            if outcome.ended or interruption.cancel.wait(outcome.retry_after):
+            if outcome.ended or not self._wait(outcome.retry_after, interruption):
                 return outcome
 
     def refresh(self) -> None:
@@ -128,6 +131,22 @@ class Device:
         with self._store.locked():
             self._connection.interruption = interruption
             yield
+
+    def _wait(self, seconds: float, interruption: Interruption) -> bool:
+        """Wakes early if the job or the device's own round ends. Returns False if the wait is cancelled."""
+        interval = _POLL_SECONDS
+        while seconds > interval and not interruption.cancel.wait(interval):
+            seconds -= interval
+            # Only a round's participants poll often, so that a large population stays spread out.
+            interval *= 1.1 if self._awaited_round else 2
+
+            # The next attempt reports a failure that persists.
+            with suppress(OrleansMlError, Interrupted), self._session(interruption):
+                current = self._current()
+                if current["ended"] or 0 < self._awaited_round <= current["round"]:
+                    self._awaited_round = 0
+                    return True
+        return not interruption.cancel.wait(seconds)
 
     def _attempt(self, interruption: Interruption, wait_seconds: int) -> Outcome:
         try:
@@ -150,7 +169,12 @@ class Device:
 
     def _check_in(self, wait_seconds: int) -> Outcome:
         """Downloads and loads the model first, so that the device takes no task that it cannot finish."""
-        current = self._current()
+        try:
+            current = self._current()
+        except ConflictError as error:
+            # The job ended before it had a model.
+            return Outcome(reason=str(error), ended=True)
+
         if current["ended"]:
             self._download(current)
             return Outcome(reason=f"Job {self._job!r} has ended.", ended=True)
@@ -189,6 +213,7 @@ class Device:
 
         self._model.store.write("state", self._round.read("state"))
         self._round.clear()
+        self._awaited_round = assignment["round"]
         return Outcome(accepted=True, round=assignment["round"])
 
     def _train(self, assignment: Json, training: Training) -> None:
@@ -208,6 +233,8 @@ class Device:
 
         graphs = self._model.graphs("training")
         graphs.load("training")
+        for index in range(min(len(examples), _CHECKED_EXAMPLES)):
+            graphs.encoder.encode(examples, index, with_targets=True)
         return GraphTraining(graphs, examples)
 
     def _has_resources(self, graph: Json) -> bool:

@@ -56,14 +56,17 @@ class ExampleEncoder:
         tensors: Tensors = {}
         for column in self._inputs + (self._targets if with_targets else []):
             name = column["name"]
-            try:
-                tensors |= self._encode(column, example.get(name))
-            except InvalidInputError as error:
-                received = _describe(example[name]) if name in example else f"only {reprlib.repr(list(example))}"
-                raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
-
             if name not in example:
-                warn(f"An example lacks the column {name!r}, so its value counts as missing.", DataWarning)
+                raise InvalidInputError(
+                    f"Example {index} lacks the column {name!r}; it has {reprlib.repr(list(example))}. "
+                    "Pass None for a missing value."
+                )
+
+            try:
+                tensors |= self._encode(column, example[name])
+            except InvalidInputError as error:
+                received = _describe(example[name])
+                raise InvalidInputError(f"Example {index}, column {name!r}: {error}, got {received}.") from None
         return tensors
 
     def batch(self, rows: Sequence[Tensors], names: Sequence[str]) -> list[tuple[list[int], Tensors]]:

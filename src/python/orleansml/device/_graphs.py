@@ -24,7 +24,7 @@ class Graphs:
         self.manifest = manifest
         self._path_of = path_of
         self._threads = threads
-        self._encoder = ExampleEncoder(manifest, path_of)
+        self.encoder = ExampleEncoder(manifest, path_of)
         self._sessions: dict[str, Any] = {}
         self._features: dict[bytes, Tensors] = {}
 
@@ -52,7 +52,7 @@ class Graphs:
         self, graph: str, weights: Tensors, examples: Examples, indices: Iterable[int], interruption: Interruption
     ) -> Iterator[tuple[list[int], Tensors]]:
         """Yields the outputs for each part of a batch, with the part's positions in the batch."""
-        rows = [self._encoder.encode(examples, int(index), with_targets=graph != "inference") for index in indices]
+        rows = [self.encoder.encode(examples, int(index), with_targets=graph != "inference") for index in indices]
         if self.manifest.get("features"):
             self._add_features(rows, interruption)
         return self._run(graph, weights, rows, interruption)
@@ -79,7 +79,7 @@ class Graphs:
         inputs = [tensor.name for tensor in session.get_inputs()]
         outputs = [tensor.name for tensor in session.get_outputs()]
 
-        for part, feed in self._encoder.batch(rows, [name for name in inputs if name not in weights]):
+        for part, feed in self.encoder.batch(rows, [name for name in inputs if name not in weights]):
             feed |= {name: weights[name] for name in inputs if name in weights}
             options = onnxruntime.RunOptions()
             try:

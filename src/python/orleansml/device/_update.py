@@ -18,7 +18,7 @@ _CONTROL, _CLUSTER, _PERSONAL = "control/", "cluster/", "personal/"
 
 def local_weights(received: Tensors, state: Tensors, cluster: int) -> Tensors:
     """Returns one of the job's models, with the device's personal weights."""
-    names = [name for name in received if not name.startswith((_CONTROL, _CLUSTER))]
+    names = [name for name in received if not name.startswith((_CONTROL, _CLUSTER, "optimizer."))]
     return {name: state.get(_PERSONAL + name, received[_prefix(cluster) + name]) for name in names}
 
 
