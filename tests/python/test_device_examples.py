@@ -58,8 +58,8 @@ def test_photos_texts_dates_and_missing_values_get_the_served_predictions(silo, 
         device.examples = examples[index::2]
         device.enrol()
     submit(silo, key, "depot.late", 2, 1, model={"config": json.dumps(config)}, work={"learning_rate": 0.01})
+    run_together(*(device.run for device in devices))
     with pytest.warns(orleansml.DataWarning, match="truncated to the model's limit of 4 tokens"):
-        run_together(*(device.run for device in devices))
         local = [row["late_probability"] for row in devices[0].predict(examples)]
 
     assert np.std(local) > 0.005
