@@ -95,6 +95,7 @@ def test_a_project_with_every_kind_is_restored_and_then_purged_without_a_trace(s
 
     orleansml.delete("project", "doomed", force=True)
     assert statuses() == dict.fromkeys(routes, 404)
+    assert "deletedAt" in send(silo, "GET", "lineage/model/doomed.it@1")["steps"][0]
     assert orleansml.restore("project", "doomed").notes == []
     assert statuses() == dict.fromkeys(routes, 200)
     assert orleansml.predict("doomed.it@champion", rows(1)[["x"]]).equals(predictions)

@@ -126,6 +126,15 @@ internal static class LineageEndpoints
     {
         var at = text.IndexOf('@', StringComparison.Ordinal);
         var name = QueryReading.Name(at < 0 ? text : text[..at], "model");
+
+        // Version numbers have no gaps, so a lower number than the next belongs to a version that exists or was deleted.
+        if (
+            ModelVersionId.TryParse(text, null, out var id)
+            && id.Version
+                < await context.Grain<IModelGrain>(name).GetNextVersionAsync(context.RequestAborted)
+        )
+            return id;
+
         var version = await context
             .Grain<IModelGrain>(name)
             .ResolveAsync(at < 0 ? "latest" : text[(at + 1)..], context.RequestAborted);
