@@ -57,7 +57,7 @@ internal static class DeviceEndpoints
         task.MapGet(
                 "/plan",
                 (string task, WeightsEndpoint endpoint, HttpContext context) =>
-                    endpoint.Plan(task, context)
+                    endpoint.PlanAsync(task, context)
             )
             .WithSummary("Get a task's specification again")
             .Produces<DevicePlan>()

@@ -41,12 +41,12 @@ internal sealed class DeviceRegistrar(
         var secret = DeviceSecrets.Hash(ask.Secret);
         var labels = DeviceLabels.Check(ask.Labels ?? new Dictionary<string, string>());
         var enrolment = await RequireAsync(context, secret);
-        if (enrolment is not null)
-            labels = Merge(labels, enrolment.Labels);
-        labels = DeviceProjects.With(
-            labels,
-            await ProjectOfAsync(secret, labels, enrolment, context.RequestAborted)
-        );
+        labels = enrolment is null
+            ? await RenewLabelsAsync(secret, labels, context.RequestAborted)
+            : DeviceProjects.With(
+                Merge(labels, enrolment.Labels),
+                DeviceProjects.Of(enrolment.Labels)
+            );
         foreach (var attestation in attestations)
             await attestation.CheckAsync(ask with { Labels = labels }, context.RequestAborted);
         var device = await registry.RegisterAsync(secret, labels, context.RequestAborted);
@@ -81,28 +81,29 @@ internal sealed class DeviceRegistrar(
             ?? new Dictionary<string, string>();
     }
 
-    // The enrolment token decides, and a device that renews its token without one stays in its project.
-    // Only on a silo without credentials can a device choose its project.
-    private async Task<string> ProjectOfAsync(
+    /// <summary>Adds a device's stored labels to those that it sends, because it does not know the labels of its enrolment token.</summary>
+    private async Task<IReadOnlyDictionary<string, string>> RenewLabelsAsync(
         ReadOnlyMemory<byte> secret,
-        IReadOnlyDictionary<string, string> labels,
-        EnrolmentClaims? enrolment,
+        IReadOnlyDictionary<string, string> sent,
         CancellationToken cancellationToken
     )
     {
-        if (enrolment is not null)
-            return DeviceProjects.Of(enrolment.Labels);
-        if (!authenticator.IsRequired && labels.TryGetValue(DeviceProjects.Label, out var chosen))
-            return chosen;
-        if (projects is { IsCurrent: true, Any: false })
-            return ProjectSnapshot.DefaultName;
-
+        DeviceRow? device = null;
         foreach (var devices in known)
-        {
-            if (await devices.FindAsync(secret, cancellationToken) is { } device)
-                return DeviceProjects.Of(await LabelsOfAsync(device, cancellationToken));
-        }
-        return ProjectSnapshot.DefaultName;
+            device ??= await devices.FindAsync(secret, cancellationToken);
+
+        var stored = await LabelsOfAsync(device, cancellationToken);
+        var labels = Merge(stored, sent);
+
+        // Only on a silo without credentials can a device choose its project.
+        if (!authenticator.IsRequired && sent.TryGetValue(DeviceProjects.Label, out var chosen))
+            return DeviceProjects.With(labels, chosen);
+
+        var hasNoProjects = projects is { IsCurrent: true, Any: false };
+        return DeviceProjects.With(
+            labels,
+            hasNoProjects ? ProjectSnapshot.DefaultName : DeviceProjects.Of(stored)
+        );
     }
 
     private async Task<EnrolmentClaims?> RequireAsync(
@@ -143,12 +144,12 @@ internal sealed class DeviceRegistrar(
     }
 
     private static IReadOnlyDictionary<string, string> Merge(
-        IReadOnlyDictionary<string, string> own,
-        IReadOnlyDictionary<string, string> enrolled
+        IReadOnlyDictionary<string, string> labels,
+        IReadOnlyDictionary<string, string> overrides
     )
     {
-        var all = new Dictionary<string, string>(own);
-        foreach (var (name, value) in enrolled)
+        var all = new Dictionary<string, string>(labels);
+        foreach (var (name, value) in overrides)
             all[name] = value;
         return DeviceLabels.Check(all);
     }

@@ -10,6 +10,7 @@ namespace OrleansMl.Gateway.Federated;
 internal sealed class DeviceTasks(
     DeviceTokens tokens,
     DeviceSelector selector,
+    JobModelEndpoint jobs,
     FederatedMetrics metrics
 )
 {
@@ -50,29 +51,29 @@ internal sealed class DeviceTasks(
 
     /// <summary>The round of a task whose device may still work on it.</summary>
     /// <exception cref="DeviceRejection">It is over, or this silo doesn't know it.</exception>
-    public RoundPlan RequireRound(string name, HttpContext context) =>
-        RequireRound(Require(name, context));
-
-    /// <summary>As <see cref="RequireRound(string, HttpContext)"/>, for a device that asks for the weights.</summary>
-    /// <exception cref="DeviceRejection">It is over, or this silo doesn't know it.</exception>
-    public RoundPlan RequireBase(string name, HttpContext context)
-    {
-        var round = RequireRound(name, context);
-        metrics.Reached(round, DeviceCaller.Of(context).Number, DeviceStep.Weights);
-        return round;
-    }
-
-    /// <inheritdoc cref="RequireRound(string, HttpContext)"/>
-    public RoundPlan RequireRound(in TaskClaims task)
+    public async ValueTask<RoundPlan> RequireRoundAsync(TaskClaims task, HttpContext context)
     {
         RequireOpen(task);
-        return selector.Find(task.Job, task.Round)
-            ?? throw new DeviceRejection(
-                StatusCodes.Status503ServiceUnavailable,
-                Operations.ErrorCodes.Unavailable,
-                $"Round {task.Round} of '{task.Job}' is not yet known to this silo. Try again, or use another silo.",
-                retryAfter: Soon
-            );
+        if (selector.Find(task.Job, task.Round) is { } round)
+            return round;
+
+        // A silo that started after the job ended never learns of its rounds.
+        if (await jobs.HasEndedAsync(task.Job, context.RequestAborted))
+            throw Closed(task);
+        throw new DeviceRejection(
+            StatusCodes.Status503ServiceUnavailable,
+            Operations.ErrorCodes.Unavailable,
+            $"Round {task.Round} of '{task.Job}' is not yet known to this silo. Try again, or use another silo.",
+            retryAfter: Soon
+        );
+    }
+
+    /// <summary>As <see cref="RequireRoundAsync"/>, for a device that requests the weights.</summary>
+    public async ValueTask<RoundPlan> RequireBaseAsync(string name, HttpContext context)
+    {
+        var round = await RequireRoundAsync(Require(name, context), context);
+        metrics.Reached(round, DeviceCaller.Of(context).Number, DeviceStep.Weights);
+        return round;
     }
 
     /// <summary>Refuses a task whose update would come too late, as far as this silo knows.</summary>

@@ -71,6 +71,27 @@ internal sealed class JobModelEndpoint(
             );
     }
 
+    /// <summary>Checks whether a job is known to have ended or been deleted.</summary>
+    public async Task<bool> HasEndedAsync(string job, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await FindAsync(job, cancellationToken) is null or { Ended: true };
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            // The job's silo may be unreachable, or run a release without this call. The device is then told to retry.
+            return false;
+        }
+    }
+
+    private Task<PublishedModel?> FindAsync(string job, CancellationToken cancellationToken) =>
+        _jobs.GetAsync(
+            job,
+            () => PublishedModel.FindAsync(grains, job, CancellationToken.None),
+            cancellationToken
+        );
+
     private async Task<PublishedModel> RequireJobAsync(string job, HttpContext context)
     {
         QueryReading.Name(job, "federated job");
@@ -87,11 +108,7 @@ internal sealed class JobModelEndpoint(
         if (labels is null || DeviceProjects.Of(labels) != project)
             throw NotFound(job);
 
-        var published = await _jobs.GetAsync(
-            job,
-            () => PublishedModel.FindAsync(grains, job, CancellationToken.None),
-            context.RequestAborted
-        );
+        var published = await FindAsync(job, context.RequestAborted);
         return published is not null && DeviceProjects.IsEligible(labels, project, published.Cohort)
             ? published
             : throw NotFound(job);

@@ -39,7 +39,7 @@ internal sealed class StepEndpoint(
         HttpContext context
     )
     {
-        var claims = Require(task, step, SecureStepNames.Sent, context);
+        var claims = await RequireAsync(task, step, SecureStepNames.Sent, context);
         var answer = await Steps.SendAsync(claims, step, message, context.RequestAborted);
         if (answer.Refusal is { } refusal)
             throw DeviceRejection.OfUpdate(
@@ -56,10 +56,14 @@ internal sealed class StepEndpoint(
             : JsonResults.Of(new StepPending(0), StatusCodes.Status202Accepted);
 
     /// <summary>What a device needs for a step; null when the step before is still open.</summary>
-    public Task<ReadOnlyMemory<byte>?> WaitAsync(string task, string step, HttpContext context)
+    public async Task<ReadOnlyMemory<byte>?> WaitAsync(
+        string task,
+        string step,
+        HttpContext context
+    )
     {
-        var claims = Require(task, step, SecureStepNames.Answered, context);
-        return Steps.WaitAsync(claims, step, context.RequestAborted);
+        var claims = await RequireAsync(task, step, SecureStepNames.Answered, context);
+        return await Steps.WaitAsync(claims, step, context.RequestAborted);
     }
 
     private ISecureSteps Steps =>
@@ -68,7 +72,7 @@ internal sealed class StepEndpoint(
             "This silo does not participate in secure aggregation. Try another silo."
         );
 
-    private TaskClaims Require(
+    private async ValueTask<TaskClaims> RequireAsync(
         string task,
         string step,
         IReadOnlyList<string> known,
@@ -80,7 +84,9 @@ internal sealed class StepEndpoint(
             throw RequestException.Invalid(
                 $"step: expected one of {string.Join(", ", known)}, got '{step}'."
             );
-        return tasks.RequireRound(claims).Plan.Secure is not null
+
+        var round = await tasks.RequireRoundAsync(claims, context);
+        return round.Plan.Secure is not null
             ? claims
             : throw RequestException.Invalid(
                 $"Round {claims.Round} of '{claims.Job}' does not use secure aggregation. Send only the update."

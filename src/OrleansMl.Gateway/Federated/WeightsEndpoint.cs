@@ -18,9 +18,9 @@ internal sealed class WeightsEndpoint(
     public const string DeltaType = "application/vnd.oml.delta";
 
     /// <summary>Answers <c>GET …/plan</c>.</summary>
-    public IResult Plan(string task, HttpContext context)
+    public async Task<IResult> PlanAsync(string task, HttpContext context)
     {
-        var round = tasks.RequireRound(task, context);
+        var round = await tasks.RequireRoundAsync(tasks.Require(task, context), context);
         var tag = new EntityTagHeaderValue($"\"{round.Plan.Revision}\"");
         context.Response.Headers.ETag = tag.ToString();
         context.Response.Headers.CacheControl = "private, no-cache";
@@ -32,7 +32,7 @@ internal sealed class WeightsEndpoint(
     /// <summary>Answers <c>GET …/weights</c>: the whole file, or the difference from the one that the device has; of either what the request's range and conditions ask for.</summary>
     public async Task<IResult> WeightsAsync(string task, HttpContext context)
     {
-        var round = tasks.RequireBase(task, context);
+        var round = await tasks.RequireBaseAsync(task, context);
         var device = DeviceCaller.Of(context).Number;
         // By then its length is known: that of the file, the difference or the range. What broke off is not counted.
         context.Response.OnCompleted(() =>

@@ -191,7 +191,19 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
         );
 
         await silo.ShareAsync(true, Shareable);
-        await Assert.AllAsync(reads, read => lab.SucceedAsync(read.Request, read.Body));
+        // The federated check gets to read the models, and finds that devices cannot train them.
+        await Assert.AllAsync(
+            reads,
+            read =>
+                read.Request == "POST federated/check"
+                    ? lab.FailAsync(
+                        HttpStatusCode.BadRequest,
+                        "boosted tree",
+                        read.Request,
+                        read.Body
+                    )
+                    : lab.SucceedAsync(read.Request, read.Body)
+        );
         await Assert.AllAsync(
             ownerOnly,
             use => lab.FailAsync(Forbidden, "project 'shop'", use.Request, use.Body)

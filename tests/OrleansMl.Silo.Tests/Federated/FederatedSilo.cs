@@ -32,6 +32,8 @@ internal sealed class FederatedSilo : IAsyncDisposable
     /// <summary>Where it answers.</summary>
     public Uri Url => _silo.Http;
 
+    public IServiceProvider Services => _silo.Services;
+
     /// <summary>An operator's client.</summary>
     public OrleansMlClient Client { get; }
 

@@ -3,9 +3,12 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Devices;
 
 namespace OrleansMl.Silo.Tests.Federated;
 
@@ -66,6 +69,23 @@ public sealed class JobModelTests(SharedFederatedSilo shared)
         Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync(anonymous, "labelled/model"));
     }
 
+    [Fact]
+    public async Task A_task_of_an_ended_job_is_closed_even_if_this_silo_never_saw_its_round()
+    {
+        await shared.Silo.RunAsync("over", devices: 2);
+        using var device = await RegisterAsync();
+        var tokens = shared.Silo.Services.GetRequiredService<DeviceTokens>();
+        tokens.Verify(device.DefaultRequestHeaders.Authorization!.Parameter, out var claims);
+        var task = tokens.IssueTask(new TaskClaims("over", 9, 9, claims.Number, claims.Expires));
+
+        using var response = await device.GetAsync($"fl/v1/tasks/{task}/steps/shares", Token);
+
+        Assert.Contains(
+            UpdateRefusals.RoundClosed,
+            await response.Content.ReadAsStringAsync(Token)
+        );
+    }
+
     private static async Task<HttpStatusCode> GetAsync(HttpClient device, string path)
     {
         using var response = await device.GetAsync($"fl/v1/jobs/{path}", Token);
@@ -80,7 +100,14 @@ public sealed class JobModelTests(SharedFederatedSilo shared)
             Secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32)),
             Labels = new Dictionary<string, string> { ["region"] = region },
         };
-        using var response = await http.PostAsJsonAsync("fl/v1/devices", registration, Token);
+        using var first = await http.PostAsJsonAsync("fl/v1/devices", registration, Token);
+
+        // The labels must survive a renewal that does not repeat them.
+        using var response = await http.PostAsJsonAsync(
+            "fl/v1/devices",
+            new DeviceRegistration { Secret = registration.Secret },
+            Token
+        );
         var registered = await response.Content.ReadFromJsonAsync<DeviceRegistered>(Token);
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
             "Bearer",

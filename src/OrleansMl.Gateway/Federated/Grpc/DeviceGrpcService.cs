@@ -138,7 +138,7 @@ internal sealed class DeviceGrpcService(
             isOpen: false,
             async http =>
             {
-                var round = tasks.RequireBase(request.Task, http);
+                var round = await tasks.RequireBaseAsync(request.Task, http);
                 if (
                     request.Offset < 0
                     || request.Offset > (request.From.Length > 0 ? 0 : round.BaseBytes)

@@ -11,6 +11,9 @@ namespace OrleansMl.Services.Federated.Starting;
 [Alias("oml.PreparedModel")]
 internal sealed record PreparedModel
 {
+    // The SDKs run a full batch in parts of at most this many examples.
+    private const int FullBatchPart = 33;
+
     /// <summary>The version it was made of.</summary>
     [Id(0)]
     public required ModelVersionId Start { get; init; }
@@ -67,7 +70,7 @@ internal sealed record PreparedModel
         if (Package is null)
             return Model;
 
-        var graph = Package.ToGraph(work.Batch > 0 ? work.Batch : work.MaxExamples);
+        var graph = Package.ToGraph(work.Batch > 0 ? work.Batch : FullBatchPart);
         return Model with { Graph = graph with { Required = RequiresGraph } };
     }
 }

@@ -44,13 +44,18 @@ internal sealed class StartCheck(
         if (version.Weights is not { } weights)
             return (null, true);
 
+        var plan = await starts.FindPlanAsync(version, cancellationToken);
+        if (plan?.Trees is not null)
+            throw new InvalidInputException(
+                $"{version.Id} is a boosted tree model, which has no gradients. Start from a neural network or a linear model."
+            );
+
         using var file = await files.AcquireAsync(weights, cancellationToken);
         if (HasTrainingRows(file.Path))
             throw new InvalidInputException(
                 $"{version.Id} is or contains a kernel model. Kernel models are not sent to devices, because their weights contain training rows. Start from a neural network or a linear model."
             );
 
-        var plan = await starts.FindPlanAsync(version, cancellationToken);
         if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
             throw new InvalidInputException(
                 $"{version.Id} outputs a representation (an embedding). Embedding models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
