@@ -109,4 +109,9 @@ public sealed record DatasetManifest
     [Id(80)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ErasedAt { get; init; }
+
+    /// <summary>The ID of the last erasure that removed rows from the version; null if none has.</summary>
+    [Id(81)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ErasedBy { get; init; }
 }

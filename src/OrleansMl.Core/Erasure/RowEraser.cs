@@ -9,7 +9,7 @@ namespace OrleansMl.Core.Erasure;
 /// <summary>Removes the rows of erased entities from batches, and redacts their values in the other rows. Not thread-safe.</summary>
 public sealed class RowEraser(ErasedValues values, IReadOnlyList<DatasetColumn> schema) : IRowFilter
 {
-    private const double SmallestDistinctiveNumber = 1e8;
+    private const double SmallestDistinctiveNumber = 1e5;
 
     private readonly string[] _names = [.. schema.Select(column => column.Name)];
 

@@ -33,7 +33,7 @@ public sealed class ValueHasher(byte[] key)
         )
             return false;
         if (!value.Any(char.IsLetter))
-            return value.Count(char.IsAsciiDigit) >= 9;
+            return value.Count(char.IsAsciiDigit) >= 12;
 
         return value.Length >= 17 || value.Contains('@') || value.Count(char.IsAsciiDigit) >= 3;
     }

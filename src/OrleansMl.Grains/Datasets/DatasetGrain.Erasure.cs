@@ -28,9 +28,7 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
         if (stored.ErasedAt != expected || stored.CreatedAt != manifest.CreatedAt)
             throw new ConflictException($"Dataset {manifest.Id} was rewritten by another erasure.");
 
-        var owner = $"dataset/{manifest.Id}";
-        var files = FilesOf(manifest);
-        await references.AddAsync(owner, files, cancellationToken);
+        await references.AddAsync($"dataset/{manifest.Id}", FilesOf(manifest), cancellationToken);
         if (manifest.ErasedAt != expected)
             await VersionGrain(number).ReplaceAsync(manifest, cancellationToken);
 
@@ -47,12 +45,7 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
             await _catalog.PublishAsync(BuildCatalogChange);
         }
 
-        var referenced = await references.ListAsync($"dataset/{Name}@", cancellationToken);
-        await references.RemoveAsync(
-            owner,
-            [.. referenced.Select(reference => reference.Artifact).Except(files)],
-            cancellationToken
-        );
+        await ReleaseUnlistedAsync(number, cancellationToken);
 
         bool IsOutdated(DatasetVersionEntry entry) =>
             entry.Version == number && (entry.Rows, entry.Bytes) != (manifest.Rows, manifest.Bytes);
@@ -69,6 +62,19 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
                     ),
                 }
                 : entry;
+    }
+
+    public async Task ReleaseUnlistedAsync(int version, CancellationToken cancellationToken)
+    {
+        var listed = await GetStoredVersionAsync(version, cancellationToken) is { } stored
+            ? FilesOf(stored)
+            : [];
+        var referenced = await references.ListAsync($"dataset/{Name}@", cancellationToken);
+        await references.RemoveAsync(
+            $"dataset/{Name}@{version}",
+            [.. referenced.Select(reference => reference.Artifact).Except(listed)],
+            cancellationToken
+        );
     }
 
     private static List<ArtifactId> FilesOf(DatasetManifest manifest) =>

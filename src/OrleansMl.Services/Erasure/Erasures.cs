@@ -17,6 +17,7 @@ namespace OrleansMl.Services.Erasure;
 /// <summary>Turns requests into hashes and submits their tasks. The values go no further than this class.</summary>
 public sealed class Erasures(
     IErasureStore store,
+    IDatabaseSearch database,
     IGrainFactory grains,
     IProjects projects,
     IClusterUpgrade upgrade,
@@ -131,10 +132,9 @@ public sealed class Erasures(
         var hasher = new ValueHasher(Convert.FromHexString(key));
         var hashes = request.Values.Select(value => hasher.Hash(value, request.Match)).ToList();
 
-        // A dataset that is older than its project keeps the default project's pseudonyms.
         foreach (
             var project in request.Project is { } one
-                ? [one, ProjectSnapshot.DefaultName]
+                ? await ListKeyProjectsAsync(one, cancellationToken)
                 : projects.Names
         )
         {
@@ -164,5 +164,27 @@ public sealed class Erasures(
             Key = key,
             Hashes = [.. hashes.Distinct()],
         };
+    }
+
+    // A dataset that is older than its project keeps the default project's pseudonyms. Without one, their hashes would let the
+    // project's administrator test guesses against datasets that are merely shared.
+    private async Task<IReadOnlyList<string>> ListKeyProjectsAsync(
+        string project,
+        CancellationToken cancellationToken
+    )
+    {
+        var usesDefault = false;
+        await database.ReadStatesAsync(
+            state =>
+                usesDefault |=
+                    state.Type is "dataset-version"
+                    && projects.OwnerOf(state.Key) == project
+                    && state.Json.Contains(
+                        $"\"keyProject\":\"{ProjectSnapshot.DefaultName}\"",
+                        StringComparison.Ordinal
+                    ),
+            cancellationToken
+        );
+        return usesDefault ? [project, ProjectSnapshot.DefaultName] : [project];
     }
 }

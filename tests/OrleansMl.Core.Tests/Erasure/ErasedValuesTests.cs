@@ -19,8 +19,12 @@ public sealed class ErasedValuesTests
         "<ERASED>, jo.ann@example.com"
     )]
     [InlineData("cust-411", "cust-411-2 für cust-411.", "cust-411-2 für ERASED.")]
-    [InlineData("123456789", "0.123456789\t1234567890 123456789", "0.123456789\t1234567890 ERASED")]
-    [InlineData("1234567890", "12\n12345678901", "12\n12345678901")]
+    [InlineData(
+        "123456789012",
+        "0.123456789012\t1234567890120 123456789012",
+        "0.123456789012\t1234567890120 ERASED"
+    )]
+    [InlineData("C234567890", "12\nC2345678901", "12\nC2345678901")]
     [InlineData("42", "aged 42", "aged 42")]
     [InlineData("validation", "the validation split", "the validation split")]
     public void Only_whole_distinctive_values_are_redacted(

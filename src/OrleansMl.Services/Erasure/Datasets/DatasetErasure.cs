@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Artifacts;
@@ -20,6 +21,7 @@ internal sealed class DatasetErasure(
     ImagePruning images,
     LabelErasure labels,
     IDeletions deletions,
+    IArtifactReferences references,
     TimeProvider time
 )
 {
@@ -30,6 +32,7 @@ internal sealed class DatasetErasure(
     public async Task RunAsync(ErasureAttempt attempt, CancellationToken cancellationToken)
     {
         HashSet<string> seen = [];
+        HashSet<ArtifactId> listed = [];
         var hasColumn = false;
 
         // An append inherits the rows of a version that has not been rewritten yet.
@@ -55,10 +58,19 @@ internal sealed class DatasetErasure(
                 )
                     continue;
 
+                listed.UnionWith(version.Shards.Select(shard => shard.Artifact));
+                listed.UnionWith(
+                    (version.ImagePacks ?? []).SelectMany(pack =>
+                        new[] { pack.Content, pack.Index }
+                    )
+                );
                 hasColumn |= version.Schema.Any(column => attempt.Values.Names(column.Name));
                 await TryEraseAsync(attempt, version, cancellationToken);
             }
         }
+
+        if (!attempt.IsReadOnly)
+            await ReleaseUnlistedAsync(attempt, listed, cancellationToken);
 
         var isFirstRequest = attempt.Record.Id == attempt.State.Receipt.Id;
         if (isFirstRequest && !hasColumn && attempt.State.Sources.Count == 0)
@@ -69,6 +81,26 @@ internal sealed class DatasetErasure(
                     "no dataset has this column, and no row or event matched; check its spelling"
                 )
             );
+    }
+
+    // An import that crashed just before its commit leaves references to files that no version lists.
+    private async Task ReleaseUnlistedAsync(
+        ErasureAttempt attempt,
+        HashSet<ArtifactId> listed,
+        CancellationToken cancellationToken
+    )
+    {
+        var unlisted = (await references.ReadAsync("dataset/", cancellationToken)).Where(file =>
+            !listed.Contains(file.Artifact)
+        );
+        var owners = unlisted
+            .SelectMany(file => file.GetOwners())
+            .Select(owner => owner["dataset/".Length..])
+            .Distinct();
+        foreach (
+            var id in owners.Where(attempt.Includes).Select(owner => DatasetVersionId.Parse(owner))
+        )
+            await Grain(id).ReleaseUnlistedAsync(id.Version, cancellationToken);
     }
 
     private async Task TryEraseAsync(
@@ -157,7 +189,12 @@ internal sealed class DatasetErasure(
                         attempt.State.Receipt.RequestedBy,
                         cancellationToken
                     )
-                    : RewriteAsync(redacted, attempt.Values, positions, cancellationToken)
+                    : RewriteAsync(
+                        rows > 0 ? redacted with { ErasedBy = attempt.Record.Id } : redacted,
+                        attempt.Values,
+                        positions,
+                        cancellationToken
+                    )
         );
     }
 
@@ -223,6 +260,7 @@ internal sealed class DatasetErasure(
             version.Lineage is not { } scored
             || version.Schema.Any(column => attempt.Values.Names(column.Name))
             || !attempt.Includes(scored.Input.Name)
+            || version.ErasedBy == attempt.Record.Id
         )
             return [];
 
@@ -234,13 +272,15 @@ internal sealed class DatasetErasure(
                 attempt.Values,
                 cancellationToken
             );
-            if (rows == version.Rows)
+
+            // After an interrupted erasure, equal counts can stand for different rows.
+            if (rows == version.Rows && (version.ErasedBy ?? input.ErasedBy) == input.ErasedBy)
                 return positions;
 
             var isDone =
                 positions.Count == 0
                 && !attempt.HasRead(LineageNodeIds.Of(input.Id), version.CreatedAt);
-            if (isDone || (version.ErasedAt is not null && rows - positions.Count == version.Rows))
+            if (isDone)
                 return [];
         }
 

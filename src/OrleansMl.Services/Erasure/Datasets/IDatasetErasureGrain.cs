@@ -18,4 +18,8 @@ internal interface IDatasetErasureGrain : IGrainWithStringKey
         DateTimeOffset? expected,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Releases the files that a version number references but no manifest lists.</summary>
+    [Alias("ReleaseUnlisted")]
+    Task ReleaseUnlistedAsync(int version, CancellationToken cancellationToken);
 }

@@ -1,12 +1,18 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Deletion;
+using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Erasure.Models;
 
 /// <summary>Finds the model versions that contain a value, were trained on erased rows, or descend from such a version.</summary>
-internal sealed class AffectedModels(IDatabaseSearch database, IGrainFactory grains)
+internal sealed class AffectedModels(
+    IDatabaseSearch database,
+    IGrainFactory grains,
+    LineageStubs lineages
+)
 {
     public async Task FindAsync(
         ErasureAttempt attempt,
@@ -49,7 +55,8 @@ internal sealed class AffectedModels(IDatabaseSearch database, IGrainFactory gra
                 )
                 // Retraining can reproduce a file, if only test rows were erased. That is no copy.
                 ?? (version.Lineage.Run is null ? copies.GetValueOrDefault(version.Onnx) : null)
-                ?? attempt.EarlierModels.GetValueOrDefault($"{version.Id}")?.Reason;
+                ?? attempt.EarlierModels.GetValueOrDefault($"{version.Id}")?.Reason
+                ?? await FindPurgedAncestorAsync(attempt, version, existing, cancellationToken);
 
             if (reason is not null)
             {
@@ -80,6 +87,44 @@ internal sealed class AffectedModels(IDatabaseSearch database, IGrainFactory gra
             models[name] = model with { IsDeleted = !existing.Contains(name) };
         await attempt.SaveAsync();
     }
+
+    /// <summary>Follows the lineage through purged ancestors, whose weights live on in the version.</summary>
+    private async Task<string?> FindPurgedAncestorAsync(
+        ErasureAttempt attempt,
+        ModelVersionSnapshot version,
+        HashSet<string> existing,
+        CancellationToken cancellationToken
+    )
+    {
+        List<ModelVersionId> ancestors = [.. ModelsOf(LineageNodeIds.Describe(version))];
+        ModelVersionId? unknown = null;
+        for (var i = 0; i < ancestors.Count; i++)
+        {
+            var ancestor = ancestors[i];
+            if (attempt.Affects(ancestor))
+                return $"derives from {ancestor}";
+            if (existing.Contains($"{ancestor}") || !attempt.Includes(ancestor.Name))
+                continue;
+
+            unknown ??= ancestor;
+            var step = await lineages.FindAsync(LineageNodeIds.Of(ancestor), cancellationToken);
+            if (step?.Inputs.Any(input => attempt.HasRead(input, step.At)) == true)
+                return $"derives from {ancestor}";
+            ancestors.AddRange([.. ModelsOf(step).Except(ancestors)]);
+        }
+
+        if (unknown is not null)
+            attempt.OutOfReach.Add(
+                $"What {version.Id} inherited from {unknown}, which was deleted."
+            );
+        return null;
+    }
+
+    /// <summary>Returns the model versions among a step's inputs.</summary>
+    public static IEnumerable<ModelVersionId> ModelsOf(Derivation? step) =>
+        (step?.Inputs ?? [])
+            .Where(input => input.StartsWith("model/", StringComparison.Ordinal))
+            .Select(input => ModelVersionId.Parse(input["model/".Length..]));
 
     private static void Add(ErasureAttempt attempt, ModelVersionId version, string reason) =>
         attempt.State.Models.TryAdd(

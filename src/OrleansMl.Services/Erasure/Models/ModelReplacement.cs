@@ -22,6 +22,7 @@ namespace OrleansMl.Services.Erasure.Models;
 internal sealed class ModelReplacement(
     IGrainFactory grains,
     RunSubmission runs,
+    LineageStubs lineages,
     IDeletions deletions,
     IProjects projects,
     IClusterUpgrade upgrade,
@@ -175,12 +176,23 @@ internal sealed class ModelReplacement(
             );
 
         var start = lineage.Parent;
-        while (attempt.Affects(start))
-            start = (
-                await grains.GetGrain<IModelVersionGrain>($"{start}").GetAsync(cancellationToken)
+        while (
+            start is { } ancestor
+            && (
+                attempt.Affects(ancestor)
+                || (
+                    await grains.GetGrain<IModelGrain>(ancestor.Name).GetAsync(cancellationToken)
+                )?.IsServable(ancestor.Version) != true
             )
-                ?.Lineage
-                .Parent;
+        )
+        {
+            var step = await lineages.FindAsync(LineageNodeIds.Of(ancestor), cancellationToken);
+            start = AffectedModels
+                .ModelsOf(step)
+                .Except(lineage.Encoders ?? [])
+                .Cast<ModelVersionId?>()
+                .FirstOrDefault();
+        }
 
         var yaml = RetrainingConfig.Create(
             lineage.Config!,
