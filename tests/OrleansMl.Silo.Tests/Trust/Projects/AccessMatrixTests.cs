@@ -11,6 +11,22 @@ namespace OrleansMl.Silo.Tests.Trust.Projects;
 
 public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectSilo>
 {
+    /// <summary>The prefixes of routes that need no key, or that authenticate devices and silos themselves.</summary>
+    private static readonly string[] OpenRoutes =
+    [
+        "/health/",
+        "/v2/health/",
+        "/openapi/",
+        "/docs",
+        "/proto/",
+        "/fl/v1/",
+        "/internal/",
+        "/grpc.health.",
+        "/oml.federated.",
+        "/inference.GRPCInferenceService/ServerLive",
+        "/inference.GRPCInferenceService/ServerReady",
+    ];
+
     private IEnumerable<RouteEndpoint> Routes => silo.Silo.Services.AllRoutes();
 
     [Fact]
@@ -169,7 +185,7 @@ public sealed class AccessMatrixTests(ProjectSilo silo) : IClassFixture<ProjectS
         PathOf(route).Split('/')[1] is "" or "console";
 
     private static bool IsOpen(RouteEndpoint route) =>
-        AccessTable.Open.Any(prefix => PathOf(route).StartsWith(prefix, StringComparison.Ordinal));
+        OpenRoutes.Any(prefix => PathOf(route).StartsWith(prefix, StringComparison.Ordinal));
 
     private static void AssertNone(IEnumerable<string> problems)
     {

@@ -476,22 +476,6 @@ internal static class AccessTable
         POST /api/v1/upgrade/finish
         """;
 
-    /// <summary>The prefixes of routes that need no key, or that authenticate devices and silos themselves.</summary>
-    public static IReadOnlyList<string> Open { get; } =
-    [
-        "/health/",
-        "/v2/health/",
-        "/openapi/",
-        "/docs",
-        "/proto/",
-        "/fl/v1/",
-        "/internal/",
-        "/grpc.health.",
-        "/oml.federated.",
-        "/inference.GRPCInferenceService/ServerLive",
-        "/inference.GRPCInferenceService/ServerReady",
-    ];
-
     public static IReadOnlyList<Entrance> Entrances { get; } =
     [
         .. Text.Split("\n\n")
