@@ -95,8 +95,19 @@ def read_clocks(silo):
     return clocks
 
 
+def wait_for_reports(silo):
+    """Automatic reports lag behind the rounds, and are most of the storage. Both measurements must include all."""
+    deadline = time.monotonic() + 600
+    for item in call(silo, "GET", "models/soak/versions")["items"]:
+        path = f"/api/v1/models/soak/versions/{item['key'].partition('@')[2]}/report"
+        while silo.http("GET", path)[0] != 200:
+            assert time.monotonic() < deadline, f"{item['key']} got no automatic report"
+            time.sleep(0.5)
+
+
 def measure_storage(silo, copy):
     """Returns the bytes on disk by folder, without the rows, the audit log, the silo's log and the disk reserve."""
+    wait_for_reports(silo)
     call(silo, "POST", "storage/gc")
     call(silo, "POST", "storage/compact")
 
@@ -123,8 +134,9 @@ def soak(silo, count, generator, output):
         record = {"round": number} | {name: round(now - before[name], 3) for name, now in read_clocks(silo).items()}
         if number == 1:
             predictions.start()
-        if number % BASELINE_ROUND == 0 or number == count:
+        if number in (BASELINE_ROUND, count):
             record["storage"] = measure_storage(silo, output / f"round-{number}.db")
+        if number % BASELINE_ROUND == 0:
             print(json.dumps(record), flush=True)
 
         rounds.append(record | {"predictions": predictions.count, "failed": len(predictions.failures)})

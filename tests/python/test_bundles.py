@@ -12,12 +12,26 @@ import tiny_encoders
 from silos import Silo
 
 import orleansml
+from orleansml._bodies import document_body
 from orleansml.errors import InvalidInputError
 
 pytestmark = pytest.mark.filterwarnings("ignore")
 
 OUTPUTS = [{"name": "left", "type": "binary"}]
 INPUTS = [{"name": "age", "type": "number"}, {"name": "city", "type": "category"}, {"name": "review", "type": "text"}]
+PIPELINE = """# é😀 model: moved
+steps:
+  - name: a
+    type: cascade
+    stages:
+      - model: &first moved@latest
+        accept: left_probability > 0.9
+      - { model: "moved" }
+    outputs: [left]
+  - name: b
+    model: *first
+outputs: { left: a.left, score: b.left_probability }
+"""
 WATCH = {
     "windowSeconds": 10,
     "outOfDistribution": {},
@@ -130,15 +144,15 @@ def wait_for_alerts(cluster, route, request):
 
 
 def test_a_pipeline_is_copied_into_a_project_with_its_models(bundle, silo, empty):
-    definition = {"steps": [{"name": "a", "model": "moved"}], "outputs": {"left": "a.left"}}
-    assert silo.http("PUT", "/api/v1/pipelines/moved-line", definition)[0] < 300
+    client_of(silo)._transport.send("PUT", "/api/v1/pipelines/moved-line", document_body(PIPELINE))
     key, rows = empty.project_key("shop", "operator"), customers(4, 20).drop(columns="left")
 
     denied = silo.oml("model", "copy", "moved-line", "line", "--to-url", empty.url, "--to-api-key", key, check=False)
     copy = client_of(silo).copy_model("moved-line", "shop.line", to=client_of(empty, key))
 
     assert "default" in denied.stderr
-    assert '"model": "shop.line-moved@1"' in copy.raw["pipeline"]
+    pinned = "shop.line-moved@1"
+    assert copy.raw["pipeline"] == PIPELINE.replace("moved@latest", pinned).replace('"moved"', f'"{pinned}"')
     pd.testing.assert_frame_equal(copy.predict(rows), client_of(silo).predict("moved-line", rows))
 
 
