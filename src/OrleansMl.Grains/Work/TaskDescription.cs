@@ -32,6 +32,7 @@ internal sealed record TaskDescription(string? Subject, string? Rejection)
         "script",
         "notebook",
         "training",
+        "start",
     ];
 
     public static TaskDescription Of(WorkState task) =>

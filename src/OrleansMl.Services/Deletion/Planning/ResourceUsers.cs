@@ -61,6 +61,7 @@ internal sealed partial class ResourceUsers(
             where
                 (usage.Kind ?? kind) == kind
                 && projects.MayRead(usage.User.Resource!.ProjectIn(projects), kind, name)
+            where kind != ResourceKind.Topic || usage.Reference.Length == 0
             where version is null || (!usage.IsWrite && NumberOf(usage.Reference) == version)
             select usage.User;
 
@@ -325,7 +326,10 @@ internal sealed partial class ResourceUsers(
                 var name in FindNames($"{task.Subject} {task.Spec.Document} {task.Checkpoint}")
                     .Where(name => name.Contains('@'))
             )
-                yield return new(user, Kind: null, name);
+            {
+                yield return new(user, ResourceKind.Model, name);
+                yield return new(user, ResourceKind.Dataset, name);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Quantization;
@@ -32,6 +33,7 @@ internal sealed class ModelRule(
         EvaluateWork.Kind,
         PromoteWork.Kind,
         QuantizeDocument.Kind,
+        PackageRequest.Kind,
     ];
 
     // A model that an MLflow client created has no catalogue row until it has a version.
