@@ -89,7 +89,7 @@ internal static class DatasetCommand
     {
         var command = new Command(
             "rm",
-            "Delete a dataset version. Use --all-versions to delete the whole dataset. A dataset version cannot be deleted while a run, model version or feature view depends on it."
+            "Delete a dataset version. Use --all-versions to delete the whole dataset. A dataset version cannot be deleted while a run, model version or feature view depends on it. In a project with a storage quota, the deletion is permanent; 'oml rm' uses the trash."
         );
         var dataset = Dataset(command);
         var all = command.Option<bool>(

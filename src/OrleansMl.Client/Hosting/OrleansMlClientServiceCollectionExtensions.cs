@@ -78,6 +78,8 @@ public static class OrleansMlClientServiceCollectionExtensions
         AddPart(client => client.Projects);
         AddPart(client => client.Tokens);
         AddPart(client => client.Storage);
+        AddPart(client => client.Deletion);
+        AddPart(client => client.Erasures);
         AddPart(client => client.Jobs);
         AddPart(client => client.Flows);
         AddPart(client => client.Schedules);

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Describing;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Trust;
@@ -106,7 +107,8 @@ internal static class DeletionEndpoints
 
         try
         {
-            await ExecuteAsync(context, resource, new());
+            var projects = context.RequestServices.GetRequiredService<IProjects>();
+            await ExecuteAsync(context, resource, ReleasedDeletions.OptionsFor(resource, projects));
         }
         catch (NotFoundException)
         {

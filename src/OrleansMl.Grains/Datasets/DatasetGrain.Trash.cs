@@ -81,15 +81,8 @@ internal sealed partial class DatasetGrain : ITrashableGrain
         }
         else if (version is null && state is { Versions: [], Trashed: [] })
         {
-            // The version counter, the privacy budget and the protected columns must outlive the data.
-            await _state.CommitAsync(
-                state with
-                {
-                    Expectations = null,
-                    Commands = [],
-                    Trashed = null,
-                }
-            );
+            // The version counter, the privacy budget, the protected columns and the expectations must outlive the data.
+            await _state.CommitAsync(state with { Commands = [], Trashed = null });
         }
     }
 

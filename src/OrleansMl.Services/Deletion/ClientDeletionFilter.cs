@@ -61,7 +61,10 @@ internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomin
                 .GetRequiredService<IDeletions>()
                 .DeleteAsync(
                     resource,
-                    new(),
+                    ReleasedDeletions.OptionsFor(
+                        resource,
+                        services.GetRequiredService<IProjects>()
+                    ),
                     ChangeNotes.CallerOr("local"),
                     CancellationToken.None
                 );
