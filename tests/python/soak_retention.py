@@ -95,19 +95,15 @@ def read_clocks(silo):
     return clocks
 
 
-def wait_for_reports(silo):
-    """Automatic reports lag behind the rounds, and are most of the storage. Both measurements must include all."""
-    deadline = time.monotonic() + 600
+def complete_reports(silo):
+    """Automatic reports skip versions that follow quickly, but are most of the storage. Both measurements need all."""
     for item in call(silo, "GET", "models/soak/versions")["items"]:
-        path = f"/api/v1/models/soak/versions/{item['key'].partition('@')[2]}/report"
-        while silo.http("GET", path)[0] != 200:
-            assert time.monotonic() < deadline, f"{item['key']} got no automatic report"
-            time.sleep(0.5)
+        silo.oml("model", "report", item["key"])
 
 
 def measure_storage(silo, copy):
     """Returns the bytes on disk by folder, without the rows, the audit log, the silo's log and the disk reserve."""
-    wait_for_reports(silo)
+    complete_reports(silo)
     call(silo, "POST", "storage/gc")
     call(silo, "POST", "storage/compact")
 
