@@ -21,7 +21,6 @@ internal static class UnrunBlocks
         ("docs/guides/deployment/import-pretrained.md", "oml ", "Needs a downloaded model."),
         ("docs/guides/federated/simulation.md", "fl simulate", Download),
         ("docs/tutorials/flight-delays.md", "Rscript", Download),
-        ("docs/reference/device-protocol.md", "python3 ", App),
         ("docs/guides/clients/dotnet.md", "", App),
         ("docs/guides/federated/dotnet-device.md", "dotnet new", App),
     ];
