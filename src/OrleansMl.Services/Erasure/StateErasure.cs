@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Orleans.Core.Internal;
 using OrleansMl.Core.Erasure;
 
@@ -48,9 +49,36 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
                 : state.Json;
             if (redacted != state.Json)
                 changes.Add((state, redacted));
-            if (attempt.Values.OccursIn(redacted) || attempt.Values.OccursIn(state.Key))
+
+            var rest = state.Type is "dataset"
+                ? ReportPrivacyPolicy(attempt, state.Key, redacted)
+                : redacted;
+            if (attempt.Values.OccursIn(rest) || attempt.Values.OccursIn(state.Key))
                 mentions.Add(state.Type, state.Key);
         }
+    }
+
+    /// <summary>
+    /// Reports a privacy policy that declares a value, and returns the rest of the dataset's state. A purge would keep the policy.
+    /// </summary>
+    private static string ReportPrivacyPolicy(ErasureAttempt attempt, string dataset, string json)
+    {
+        var root = JsonNode.Parse(json);
+        if (
+            root?["privacy"]?["policy"] is not JsonObject policy
+            || !attempt.Values.OccursIn(policy.ToJsonString())
+        )
+            return json;
+
+        attempt.Report(
+            new(
+                "dataset",
+                dataset,
+                $"its privacy policy declares a value; replace the policy with: oml dataset privacy {dataset} --set FILE"
+            )
+        );
+        policy.Clear();
+        return root.ToJsonString();
     }
 
     private async Task ReplaceAsync(
