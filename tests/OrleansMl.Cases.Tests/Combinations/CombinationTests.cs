@@ -105,6 +105,7 @@ public sealed class CombinationTests(CasesSilo silo)
         ("promote task", ScoringConsumers.PromoteTaskAsync, false),
         ("report", ScoringConsumers.ReportAsync, false),
         ("monitoring", ScoringConsumers.MonitorAsync, false),
+        ("copy, trash and restore", ScoringConsumers.RestoredCopyAsync, false),
         ("cross-validation", TrainingConsumers.CrossValidationAsync, true),
         ("search", TrainingConsumers.SearchAsync, true),
         ("rows: new", TrainingConsumers.NewRowsAsync, false),

@@ -224,6 +224,19 @@ internal static class ScoringConsumers
         throw new TimeoutException("Monitoring did not count the rows.");
     }
 
+    /// <summary>The consumers that follow show that purging the copy leaves the original's files alone.</summary>
+    public static async Task<Outcome> RestoredCopyAsync(CombinationSession session, ModelKind kind)
+    {
+        var copy = $"{kind.Model}-bundled";
+        await session.RunAsync("model", "copy", VersionOf(kind), copy);
+        await session.RunAsync("model", "rm", copy, "--force");
+        await session.RunAsync("trash", "restore", "model", copy);
+
+        var restored = await PredictRowsAsync(session, kind, $"{copy}@1");
+        await session.RunAsync("model", "rm", copy, "--force", "--purge");
+        return new Outcome(VersionOf(kind)) { Predictions = restored.Predictions };
+    }
+
     private static string VersionOf(ModelKind kind) => $"{kind.Model}@1";
 
     private static async Task<Outcome> EvaluateAsync(
