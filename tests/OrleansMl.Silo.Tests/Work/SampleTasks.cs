@@ -42,6 +42,7 @@ internal sealed class SampleTasks : IAsyncDisposable
                 "training-set",
                 n => $"{{ dataset: parcels, features: [ratings], output: joined-{n} }}"
             ),
+            ("erasure", EraseAsync),
             Open("label", _ => "{ labeling: rules }"),
             Open("label-analysis", _ => "{ labeling: rules }"),
             ("run", () => TrainAsync("model: late")),
@@ -280,4 +281,16 @@ internal sealed class SampleTasks : IAsyncDisposable
     }
 
     private static string IdOf(JsonElement task) => task.GetProperty("id").GetString()!;
+
+    private async Task<string> EraseAsync()
+    {
+        var number = ++_number;
+        await ImportAsync($"members-{number}", $"member,visits\nm{number},1\nother,2\n");
+
+        var receipt = await SendAsync(
+            "POST erasures",
+            $$"""{"columns":["member"],"values":["m{{number}}"]}"""
+        );
+        return $"work/{receipt.GetProperty("id")}";
+    }
 }
