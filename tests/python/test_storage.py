@@ -14,13 +14,13 @@ def rows(seed, count=2_000):
 
 
 def test_concurrent_imports_fill_a_quota_without_exceeding_it_while_garbage_is_collected(silo):
-    key = silo.project_key("tight")
+    key = silo.project_key("crowded")
     client = orleansml.Client(silo.url, key)
-    size = client.import_dataset("tight.d0", rows(0)).raw["bytes"]
-    assert silo.http("PUT", "/api/v1/projects/tight/quotas", {"storedBytes": int(3.5 * size)})[0] == 200
+    size = client.import_dataset("crowded.d0", rows(0)).raw["bytes"]
+    assert silo.http("PUT", "/api/v1/projects/crowded/quotas", {"storedBytes": int(3.5 * size)})[0] == 200
 
     with ThreadPoolExecutor(6) as pool:
-        imports = {seed: pool.submit(client.import_dataset, f"tight.d{seed}", rows(seed)) for seed in range(1, 7)}
+        imports = {seed: pool.submit(client.import_dataset, f"crowded.d{seed}", rows(seed)) for seed in range(1, 7)}
         while not all(each.done() for each in imports.values()):
             assert silo.http("POST", "/api/v1/storage/gc")[0] == 200
 
@@ -33,7 +33,7 @@ def test_concurrent_imports_fill_a_quota_without_exceeding_it_while_garbage_is_c
     [project] = usage["projects"]
     assert "cluster" not in usage
     assert project["kinds"] == {"dataset": size + sum(dataset.raw["bytes"] for dataset in stored.values())}
-    assert project["bytes"] == silo.http("GET", "/api/v1/projects/tight")[1]["usage"]["storedBytes"]
+    assert project["bytes"] == silo.http("GET", "/api/v1/projects/crowded")[1]["usage"]["storedBytes"]
 
 
 def test_appended_versions_keep_their_rows_when_their_neighbors_are_purged(silo):

@@ -53,11 +53,12 @@ class Packed(nn.Module):
     def __init__(self) -> None:
         super().__init__()
         self.embed, self.rnn = nn.Embedding(50, 5), nn.LSTM(5, 8, 2, bidirectional=True)
+        self.head = nn.Linear(16, 3)
 
     def forward(self, ids: Tensor, mask: Tensor) -> Tensor:
         packed = nn.utils.rnn.pack_padded_sequence(self.embed(ids.t()), mask.sum(1), enforce_sorted=False)
         outputs, (hidden, cell) = self.rnn(packed)
-        return nn.utils.rnn.pad_packed_sequence(outputs)[0].sum(0) + torch.cat([hidden[-1], cell[-2]], 1)
+        return self.head(nn.utils.rnn.pad_packed_sequence(outputs)[0].sum(0) + torch.cat([hidden[-1], cell[-2]], 1))
 
 
 class Lora(nn.Module):
