@@ -15,9 +15,9 @@ using OrleansMl.Cli.Lineage;
 using OrleansMl.Cli.Models;
 using OrleansMl.Cli.Operations;
 using OrleansMl.Cli.Search;
+using OrleansMl.Cli.Security;
 using OrleansMl.Cli.Serving;
 using OrleansMl.Cli.Training;
-using OrleansMl.Cli.Trust;
 using OrleansMl.Cli.Work;
 
 namespace OrleansMl.Cli;

@@ -16,12 +16,12 @@ using OrleansMl.Console.Operations;
 using OrleansMl.Console.Projects;
 using OrleansMl.Console.Reports;
 using OrleansMl.Console.Search;
+using OrleansMl.Console.Security;
 using OrleansMl.Console.Training;
-using OrleansMl.Console.Trust;
 using OrleansMl.Console.Work;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console;
 

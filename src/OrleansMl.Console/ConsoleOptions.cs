@@ -1,4 +1,4 @@
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Documents;
 
 namespace OrleansMl.Console;

@@ -17,8 +17,8 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Console.Models;
 using OrleansMl.Console.Notebooks;
 using OrleansMl.Console.Operations;
+using OrleansMl.Console.Security;
 using OrleansMl.Console.Training;
-using OrleansMl.Console.Trust;
 using OrleansMl.Console.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Services.Datasets;
@@ -58,7 +58,7 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<RunReader>();
         services.AddSingleton<ModelReader>();
         services.AddSingleton<ModelListReader>();
-        services.AddSingleton<Models.Trying.FormPredictions>();
+        services.AddSingleton<Models.Playground.FormPredictions>();
         services.AddSingleton<ActivityReader>();
         services.AddSingleton<FederatedReader>();
         services.AddSingleton<WorkReader>();

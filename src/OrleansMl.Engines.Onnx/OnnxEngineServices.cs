@@ -2,8 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Interpretability.Scores;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Serving;
 

@@ -25,15 +25,15 @@ using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Reports;
 using OrleansMl.Gateway.Scoring;
 using OrleansMl.Gateway.Scoring.Schedules;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Gateway.Serving.Embeddings;
+using OrleansMl.Gateway.Serving.Explanations;
 using OrleansMl.Gateway.Serving.Grpc;
 using OrleansMl.Gateway.Serving.Invocations;
 using OrleansMl.Gateway.Serving.Pipelines;
 using OrleansMl.Gateway.Serving.Repository;
-using OrleansMl.Gateway.Serving.Shap;
 using OrleansMl.Gateway.Training;
-using OrleansMl.Gateway.Trust;
 using OrleansMl.Gateway.Work;
 using Scalar.AspNetCore;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Cli.Models;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Watching;
 
 namespace OrleansMl.Cli.Models;
 

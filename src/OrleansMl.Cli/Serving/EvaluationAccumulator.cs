@@ -1,12 +1,12 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Comparing;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
-using OrleansMl.Core.Watching.Quality;
 
 namespace OrleansMl.Cli.Serving;
 

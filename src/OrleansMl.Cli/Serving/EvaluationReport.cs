@@ -2,9 +2,9 @@ using OrleansMl.Cli.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Metrics;
 
 namespace OrleansMl.Cli.Serving;

@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Cli.Serving;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansMl.Client.Serving;
 using OrleansMl.Contracts.Datasets;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Cli.Serving;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Cli.Training;
 

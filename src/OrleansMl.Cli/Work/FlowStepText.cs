@@ -1,6 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Flows;
-using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Evaluation;
 
 namespace OrleansMl.Cli.Work;
 

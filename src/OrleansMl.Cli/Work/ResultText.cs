@@ -6,9 +6,9 @@ using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Cli.Work;
 

@@ -2,12 +2,12 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Datasets;
 
 namespace OrleansMl.Console.Datasets;

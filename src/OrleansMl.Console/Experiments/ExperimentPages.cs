@@ -5,7 +5,7 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Mlflow;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Experiments;
 

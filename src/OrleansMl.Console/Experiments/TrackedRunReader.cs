@@ -8,7 +8,7 @@ using OrleansMl.Core.Registry;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Mlflow.Artifacts;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Experiments;
 

@@ -5,12 +5,12 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Tracking.Search;
-using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Mlflow;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Find;
 

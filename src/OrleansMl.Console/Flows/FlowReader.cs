@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Orleans;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Jobs;
@@ -8,9 +8,9 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Flows;
 

@@ -6,10 +6,10 @@ using OrleansMl.Console.Training;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.History;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Home;
 

@@ -2,13 +2,13 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Labeling.Manual;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Labeling;
 using OrleansMl.Services.Labeling.Manual;
 

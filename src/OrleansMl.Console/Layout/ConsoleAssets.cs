@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Reports.Rendering;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Layout;
 

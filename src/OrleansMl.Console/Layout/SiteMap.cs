@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Layout;
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Lineage;
 

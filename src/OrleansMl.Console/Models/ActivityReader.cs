@@ -1,12 +1,12 @@
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Core.Trust;
-using OrleansMl.Core.Watching;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Console.Models;

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Console.Models;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Console.Models;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Gateway.History;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Models;
 

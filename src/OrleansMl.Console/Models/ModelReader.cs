@@ -1,6 +1,6 @@
 using Orleans;
 using OrleansMl.Console.Layout;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -8,12 +8,12 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Residency;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 

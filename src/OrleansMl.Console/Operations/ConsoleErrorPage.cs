@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Console.Layout;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Console.Operations;

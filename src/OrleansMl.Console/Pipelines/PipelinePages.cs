@@ -6,8 +6,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Pipelines;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Console.Pipelines;
 

@@ -5,8 +5,8 @@ using OrleansMl.Console.Schedules;
 using OrleansMl.Console.Topics;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Problems;
 

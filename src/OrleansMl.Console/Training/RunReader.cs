@@ -1,17 +1,17 @@
 using Microsoft.Extensions.Options;
 using Orleans;
 using OrleansMl.Console.Layout;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Forms;
-using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Training;
 

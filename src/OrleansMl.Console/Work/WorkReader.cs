@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Orleans;
-using OrleansMl.Console.Trust;
+using OrleansMl.Console.Security;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Flows;
@@ -9,9 +9,9 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Datasets;
 
 namespace OrleansMl.Console.Work;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Validation;
-using OrleansMl.Core.Watching;
 
 namespace OrleansMl.Core.Browsing;
 

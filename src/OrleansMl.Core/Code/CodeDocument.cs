@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Code;

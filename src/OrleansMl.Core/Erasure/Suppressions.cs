@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts.Erasure;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Erasure;
 

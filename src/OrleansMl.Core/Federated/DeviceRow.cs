@@ -24,7 +24,7 @@ public sealed record DeviceRow
     /// <summary>Rounds that it took part in.</summary>
     public int Rounds { get; init; }
 
-    /// <summary>By the refusals of the last 30 days, over 0 to 1; see <see cref="Rounds.Screening.Reputation"/>.</summary>
+    /// <summary>By the refusals of the last 30 days, over 0 to 1; see <see cref="Federated.Rounds.Screening.Reputation"/>.</summary>
     public double Reputation { get; init; } = 1;
 
     /// <summary>What it spent of its privacy over all jobs, as zero-concentrated differential privacy's ρ.</summary>

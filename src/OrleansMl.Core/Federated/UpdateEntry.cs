@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Artifacts;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Core.Federated;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Flows;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Core.History;
 

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Labeling;
 

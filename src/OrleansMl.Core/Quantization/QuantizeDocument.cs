@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Quantization;
 

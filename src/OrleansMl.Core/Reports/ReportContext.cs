@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Reports.Gradients;
-using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Training.Architectures;
 
 namespace OrleansMl.Core.Reports;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Scoring;
 

@@ -2,8 +2,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Screening;
 

@@ -3,10 +3,10 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
 

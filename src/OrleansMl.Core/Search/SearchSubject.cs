@@ -6,8 +6,8 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Search;
 

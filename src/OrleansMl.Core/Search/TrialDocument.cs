@@ -3,9 +3,9 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Search;
 

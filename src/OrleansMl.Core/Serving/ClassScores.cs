@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving;
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Pretrained;
-using OrleansMl.Core.Training.Sharing;
 
 namespace OrleansMl.Core.Training;
 

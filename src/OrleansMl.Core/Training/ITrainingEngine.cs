@@ -1,5 +1,5 @@
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Online;
-using OrleansMl.Core.Training.Sharing;
 
 namespace OrleansMl.Core.Training;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Core.Validation;
 

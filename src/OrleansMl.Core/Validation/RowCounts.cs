@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Core.Validation;
 

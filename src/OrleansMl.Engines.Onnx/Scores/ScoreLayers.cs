@@ -1,4 +1,4 @@
-using OrleansMl.Core.Interpretability.Scores;
+using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Scores;

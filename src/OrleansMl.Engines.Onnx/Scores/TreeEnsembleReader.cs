@@ -1,4 +1,4 @@
-using OrleansMl.Core.Interpretability.Scores;
+using OrleansMl.Core.Explanations.Scores;
 
 namespace OrleansMl.Engines.Onnx.Scores;
 

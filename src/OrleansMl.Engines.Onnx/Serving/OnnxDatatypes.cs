@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using Microsoft.ML.OnnxRuntime.Tensors;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Engines.Onnx.Serving;
 

@@ -1,7 +1,7 @@
 using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Interpretability.Scores;
+using OrleansMl.Core.Explanations.Scores;
 using OrleansMl.Engines.Onnx.Scores;
 
 namespace OrleansMl.Engines.Onnx.Serving;

@@ -1,8 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 

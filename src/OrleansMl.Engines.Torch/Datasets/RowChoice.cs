@@ -2,7 +2,7 @@ using System.Collections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Engines.Torch.Datasets;

@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 
 namespace OrleansMl.Engines.Torch.Datasets;
 

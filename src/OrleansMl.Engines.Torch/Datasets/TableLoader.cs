@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Continuing;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
 
 namespace OrleansMl.Engines.Torch.Datasets;

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Interpretability;
+using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 using TorchSharp;

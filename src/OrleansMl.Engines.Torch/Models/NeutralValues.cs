@@ -1,6 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Datasets;
 
 namespace OrleansMl.Engines.Torch.Models;

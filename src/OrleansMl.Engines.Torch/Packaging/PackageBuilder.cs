@@ -9,8 +9,8 @@ using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Packaging;

@@ -6,10 +6,10 @@ using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Architectures.Layers;
-using OrleansMl.Engines.Torch.Continuing;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
 using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Engines.Torch.WarmStart;
 using OrleansMl.Updates.Safetensors;
 using TorchSharp;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using OrleansMl.Contracts;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Training;
-using OrleansMl.Engines.Torch.Reports.Interpretability;
+using OrleansMl.Engines.Torch.Reports.Explanations;
 using OrleansMl.Engines.Torch.Reports.Membership;
 using OrleansMl.Engines.Torch.Reports.Robustness;
 

@@ -9,8 +9,8 @@ using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Datasets.Embeddings;
-using OrleansMl.Engines.Torch.Debugging;
-using OrleansMl.Engines.Torch.Fitting;
+using OrleansMl.Engines.Torch.Diagnostics;
+using OrleansMl.Engines.Torch.Estimators;
 
 namespace OrleansMl.Engines.Torch.Screening;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Training.Diagnostics;
-using OrleansMl.Engines.Torch.Sharing;
+using OrleansMl.Engines.Torch.Distributed;
 
 namespace OrleansMl.Engines.Torch.Training;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 
 namespace OrleansMl.Engines.Torch.Training;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Models;
 using OrleansMl.Updates.Safetensors;
 

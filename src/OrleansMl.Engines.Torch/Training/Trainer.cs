@@ -1,19 +1,19 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Schedules;
-using OrleansMl.Core.Training.Sharing;
-using OrleansMl.Engines.Torch.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Cpu;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Distributed;
 using OrleansMl.Engines.Torch.Models;
-using OrleansMl.Engines.Torch.Sharing;
 using OrleansMl.Engines.Torch.Training.Recording;
 using OrleansMl.Engines.Torch.Training.Steps;
+using OrleansMl.Engines.Torch.WarmStart;
 using OrleansMl.Updates.Numbers;
 using TorchSharp;
 

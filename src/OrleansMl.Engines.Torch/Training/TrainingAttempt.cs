@@ -2,12 +2,12 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Engines.Torch.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Devices;
 using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Engines.Torch.WarmStart;
 using TorchSharp;
 
 namespace OrleansMl.Engines.Torch.Training;
@@ -98,7 +98,7 @@ internal abstract class TrainingAttempt : ITrainingAttempt
     public abstract bool Run();
 
     /// <inheritdoc/>
-    public virtual void Follow(Core.Training.Sharing.ITrainingRounds rounds) =>
+    public virtual void Follow(Core.Training.Distributed.ITrainingRounds rounds) =>
         throw new NotSupportedException($"{GetType().Name} trains on one slot only.");
 
     /// <summary>Scores the network on every split that has rows.</summary>

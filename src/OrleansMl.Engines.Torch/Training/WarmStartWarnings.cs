@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Engines.Torch.Training;
 

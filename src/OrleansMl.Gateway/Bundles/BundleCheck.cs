@@ -3,9 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Bundles;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
-using OrleansMl.Core.Watching;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Pipelines;
 

@@ -11,7 +11,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Serving;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Bundles;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Datasets;

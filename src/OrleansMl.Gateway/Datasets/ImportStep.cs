@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Datasets.Inbox;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Flows;

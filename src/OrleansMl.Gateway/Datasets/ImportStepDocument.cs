@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Datasets.PersonalData;
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Gateway.Datasets;
 

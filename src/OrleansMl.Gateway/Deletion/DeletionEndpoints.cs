@@ -8,10 +8,10 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Describing;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.OpenApi;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Serving.Routing;
 

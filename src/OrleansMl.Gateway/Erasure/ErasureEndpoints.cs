@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Erasure;
 
 namespace OrleansMl.Gateway.Erasure;

@@ -6,8 +6,8 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Events;
 

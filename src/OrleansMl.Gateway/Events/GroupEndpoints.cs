@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Events;
 

@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Events;
 

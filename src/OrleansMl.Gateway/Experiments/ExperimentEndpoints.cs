@@ -5,7 +5,7 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts.Experiments;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Experiments;
 

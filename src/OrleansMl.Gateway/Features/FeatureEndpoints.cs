@@ -13,8 +13,8 @@ using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
-using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Features;
 
 namespace OrleansMl.Gateway.Features;

@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
-using OrleansMl.Core.Trust;
-using OrleansMl.Services.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Gateway.Federated;
 

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Federated;
 

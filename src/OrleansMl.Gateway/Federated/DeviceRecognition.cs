@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Federated.Grpc;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Federated;
 

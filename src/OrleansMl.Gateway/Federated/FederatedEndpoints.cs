@@ -7,7 +7,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Selection;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Gateway.Federated;
 

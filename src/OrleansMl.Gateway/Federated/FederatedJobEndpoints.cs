@@ -11,8 +11,8 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Gateway.Security;
+using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Gateway.Federated;
 

@@ -19,7 +19,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Flows;
 
 namespace OrleansMl.Gateway.Flows;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.History;
 

@@ -3,9 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.History;
 
 namespace OrleansMl.Gateway.History;

@@ -11,7 +11,7 @@ using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Labeling;
 

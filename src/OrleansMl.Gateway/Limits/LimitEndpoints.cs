@@ -7,10 +7,10 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Limits;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
-using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Limits;
 
 namespace OrleansMl.Gateway.Limits;

@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;
 

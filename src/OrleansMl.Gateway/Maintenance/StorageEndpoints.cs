@@ -5,9 +5,9 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Gateway.Maintenance;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Maintenance;
 using OrleansMl.Services.Projects;

@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Search;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Mlflow;
 

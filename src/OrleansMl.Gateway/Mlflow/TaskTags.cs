@@ -1,5 +1,5 @@
 using OrleansMl.Core.Tracking;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Mlflow;
 

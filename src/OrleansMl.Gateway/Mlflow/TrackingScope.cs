@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Tracking.Mirroring;
 
 namespace OrleansMl.Gateway.Mlflow;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Gateway.Models;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Comparing;
-using OrleansMl.Core.Importing;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.ModelImport;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Models;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Models;
 

@@ -12,7 +12,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
-using OrleansMl.Core.Importing;
+using OrleansMl.Core.ModelImport;
 using OrleansMl.Core.Serving;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Gateway.Operations;
 

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Gateway.Projects;
 

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Projects;
 

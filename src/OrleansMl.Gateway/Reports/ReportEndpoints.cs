@@ -9,7 +9,7 @@ using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Reports.Rendering;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Reports;
 using OrleansMl.Services.Serving.Routing;
 

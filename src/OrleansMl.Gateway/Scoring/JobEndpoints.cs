@@ -10,13 +10,13 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving;
 using OrleansMl.Gateway.Serving.Json;
 using OrleansMl.Gateway.Serving.OpenInference;
-using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Gateway.Scoring;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving;

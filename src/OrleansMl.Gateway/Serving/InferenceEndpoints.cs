@@ -9,9 +9,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.OpenInference;
 using OrleansMl.Gateway.Serving.Repository;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving;
 

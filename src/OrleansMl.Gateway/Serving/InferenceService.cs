@@ -6,9 +6,9 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Invocations;
 using OrleansMl.Gateway.Serving.Json;
-using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 

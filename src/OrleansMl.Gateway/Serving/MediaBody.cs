@@ -7,8 +7,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Operations;
 
 namespace OrleansMl.Gateway.Serving;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving;
 

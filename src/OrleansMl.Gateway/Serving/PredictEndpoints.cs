@@ -7,9 +7,9 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Files;
 using OrleansMl.Gateway.Serving.OpenInference;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving;
 

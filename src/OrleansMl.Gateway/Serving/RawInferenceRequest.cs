@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving;
 

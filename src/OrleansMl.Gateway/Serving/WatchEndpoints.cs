@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Serving;
 

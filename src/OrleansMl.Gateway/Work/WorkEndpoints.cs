@@ -11,7 +11,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Gateway.Work;

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Privacy;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Privacy;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;

@@ -6,7 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Projects;

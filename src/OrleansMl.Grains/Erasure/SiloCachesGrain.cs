@@ -1,8 +1,8 @@
 using Orleans.Placement;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Erasure;
+using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Grains.Erasure;
 

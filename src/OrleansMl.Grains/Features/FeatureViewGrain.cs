@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Lineage;

@@ -4,7 +4,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Services.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Grains.Federated;

@@ -11,7 +11,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Code;
 using OrleansMl.Services.Flows;

@@ -1,7 +1,7 @@
 using Orleans.Concurrency;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Labeling.Manual;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Labeling.Manual;
 
 namespace OrleansMl.Grains.Labeling;

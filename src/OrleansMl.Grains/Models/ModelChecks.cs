@@ -3,7 +3,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Grains.Operations;
 
 namespace OrleansMl.Grains.Models;

@@ -7,13 +7,13 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Reports.Automatic;
+using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving.Routing;
-using OrleansMl.Services.Trust;
 
 namespace OrleansMl.Grains.Models;
 

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services.Projects;

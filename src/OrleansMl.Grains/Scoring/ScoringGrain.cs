@@ -1,6 +1,6 @@
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Serving.Jobs;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Scoring;
 

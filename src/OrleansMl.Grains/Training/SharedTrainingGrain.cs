@@ -1,9 +1,9 @@
 using Orleans.Concurrency;
 using Orleans.Placement;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Services.Operations;
-using OrleansMl.Services.Training.Sharing;
+using OrleansMl.Services.Training.Distributed;
 
 namespace OrleansMl.Grains.Training;
 

@@ -1,7 +1,7 @@
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Training;
 

@@ -7,7 +7,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Datasets;

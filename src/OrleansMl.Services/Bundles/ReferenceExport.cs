@@ -6,9 +6,9 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Bundles;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
+using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Projects;
-using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Services.Bundles;
 

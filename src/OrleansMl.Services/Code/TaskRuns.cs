@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Search;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Code;
 

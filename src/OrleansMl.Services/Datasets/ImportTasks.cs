@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;

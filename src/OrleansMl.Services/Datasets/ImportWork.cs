@@ -8,7 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Deletion.Rules;
 using OrleansMl.Services.Lineage;

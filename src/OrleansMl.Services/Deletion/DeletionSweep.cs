@@ -2,9 +2,9 @@ using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Deletion.Planning;
-using OrleansMl.Services.Trust;
+using OrleansMl.Services.Security;
 
 namespace OrleansMl.Services.Deletion;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Deletion.Planning;
 
 namespace OrleansMl.Services.Deletion;

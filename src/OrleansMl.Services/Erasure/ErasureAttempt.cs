@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Erasure;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Erasure;
 

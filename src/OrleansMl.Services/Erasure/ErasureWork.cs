@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Erasure;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Erasure.Datasets;
 using OrleansMl.Services.Erasure.Models;
 using OrleansMl.Services.Work;

@@ -7,7 +7,7 @@ using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Datasets.PersonalData;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Features;
 using OrleansMl.Services.Work;
 

@@ -5,9 +5,9 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 

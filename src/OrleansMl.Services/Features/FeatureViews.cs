@@ -9,8 +9,8 @@ using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Preprocessing;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
@@ -364,7 +364,7 @@ public sealed class FeatureViews(
             : ModelRoutes.Resolve(model, reference == name ? "" : reference[(name.Length + 1)..]);
         pins.Add(LineageNodeIds.Of(version));
         var signature = await signatures.GetAsync(version, cancellationToken);
-        var outputs = Core.Serving.Rows.OutputColumns.Of(signature, "").Columns;
+        var outputs = Core.Tensors.OutputColumns.Of(signature, "").Columns;
         IReadOnlyList<(string Name, DatasetColumn Column)> given =
             view.Features.Count > 0
                 ?

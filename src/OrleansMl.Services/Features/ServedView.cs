@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Features;
 
@@ -150,7 +150,7 @@ internal sealed class ServedView(PublishedView published, ResolvedFeatureView? v
                 ? DatasetDates.Format(moment)
                 : text;
         if (kind is ColumnKind.Boolean)
-            return Core.Serving.Rows.BooleanText.Read(trimmed) is { } truth
+            return Core.Tensors.BooleanText.Read(trimmed) is { } truth
                 ? truth
                     ? "true"
                     : "false"

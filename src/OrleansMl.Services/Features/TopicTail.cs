@@ -5,7 +5,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Features.Topics;
 
 namespace OrleansMl.Services.Features;

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Flows;
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Flows;
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Work;
 

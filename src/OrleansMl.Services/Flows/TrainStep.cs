@@ -3,8 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Training;
 using OrleansMl.Services.Work;
 

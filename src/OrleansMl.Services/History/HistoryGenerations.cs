@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.History;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.History;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving.Watching;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Services.History;
 

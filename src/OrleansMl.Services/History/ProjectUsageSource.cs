@@ -3,7 +3,7 @@ using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.History;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Services.History;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using OrleansMl.Contracts.History;
 using OrleansMl.Core.History;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.History;
 

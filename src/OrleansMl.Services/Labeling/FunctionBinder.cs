@@ -11,7 +11,7 @@ using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Voters;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
 using OrleansMl.Core.Labeling.Models;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Labeling;
 

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Labeling;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Labeling;
 

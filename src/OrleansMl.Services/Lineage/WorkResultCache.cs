@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Services.Lineage;

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Operations;
 

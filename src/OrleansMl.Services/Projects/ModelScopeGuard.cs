@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Lineage;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Lineage;
 
 namespace OrleansMl.Services.Projects;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Projects;
 

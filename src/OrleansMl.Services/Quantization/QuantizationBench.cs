@@ -2,12 +2,13 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Comparing;
+using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Services.Comparing;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Evaluation;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Quantization;

@@ -1,6 +1,6 @@
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Reports;
 

@@ -4,7 +4,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Scoring;
 using OrleansMl.Services.Serving.Routing;
 

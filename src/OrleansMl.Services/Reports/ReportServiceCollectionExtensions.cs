@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Performance;
 using OrleansMl.Core.Reports.Privacy;

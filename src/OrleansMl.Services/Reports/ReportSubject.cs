@@ -1,13 +1,13 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Services.Comparing;
+using OrleansMl.Services.Evaluation;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Reports;

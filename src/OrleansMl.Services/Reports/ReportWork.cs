@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Lineage;

@@ -6,7 +6,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Validation;
 using OrleansMl.Services.Lineage;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving.Rows;
-using OrleansMl.Services.Serving.Rows;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Scoring;
 

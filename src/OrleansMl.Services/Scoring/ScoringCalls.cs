@@ -3,9 +3,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
-using OrleansMl.Services.Serving.Rows;
 
 namespace OrleansMl.Services.Scoring;
 

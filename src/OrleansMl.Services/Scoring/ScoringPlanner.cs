@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Scoring;
 using OrleansMl.Core.Serving.Routing;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Scoring;

@@ -6,8 +6,8 @@ using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Scoring;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Routing;
 

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Validation;
-using OrleansMl.Core.Watching;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Scoring;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Search;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Search;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Search;
 

@@ -8,6 +8,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Statistics;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Serving.Batching;
 using OrleansMl.Services.Serving.Routing;

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Limits;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Sequences;
-using OrleansMl.Core.Watching;
 using OrleansMl.Services.Serving.Traffic;
 
 namespace OrleansMl.Services.Serving;

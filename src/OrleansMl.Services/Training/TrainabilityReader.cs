@@ -5,7 +5,7 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Services.Training;
 

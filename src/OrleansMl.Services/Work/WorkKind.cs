@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Operations;
 

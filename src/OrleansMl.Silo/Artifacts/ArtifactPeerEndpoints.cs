@@ -1,4 +1,4 @@
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Storage.Artifacts;
 
 namespace OrleansMl.Silo.Artifacts;

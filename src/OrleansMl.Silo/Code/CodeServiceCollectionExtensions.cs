@@ -2,14 +2,14 @@ using System.Net;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Code;
 using OrleansMl.Core.Code;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Code;
 using OrleansMl.Services.Code.Groups;
 using OrleansMl.Services.Code.Notebooks;
 using OrleansMl.Services.Code.Search;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Trust;
+using OrleansMl.Silo.Security;
 
 namespace OrleansMl.Silo.Code;
 

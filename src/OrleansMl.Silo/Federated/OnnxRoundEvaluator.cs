@@ -7,7 +7,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 

@@ -3,7 +3,7 @@ using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Code;
 using OrleansMl.Storage;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Silo.Training;

@@ -3,9 +3,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Online;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Silo.Training;
 

@@ -6,9 +6,9 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Services.Training.Sharing;
+using OrleansMl.Services.Training.Distributed;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo.Training.Devices;
 

@@ -4,9 +4,9 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Services.Training.Sharing;
+using OrleansMl.Services.Training.Distributed;
 
 namespace OrleansMl.Silo.Training;
 

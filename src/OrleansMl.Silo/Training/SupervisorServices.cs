@@ -1,6 +1,6 @@
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Events;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Silo.Training.Devices;
 

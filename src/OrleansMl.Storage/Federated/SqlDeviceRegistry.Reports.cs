@@ -1,6 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds.Screening;
+using OrleansMl.Core.Federated.Rounds.Screening;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Federated;

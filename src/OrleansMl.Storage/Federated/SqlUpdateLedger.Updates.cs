@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Federated;

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Watching.Quality;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Serving;

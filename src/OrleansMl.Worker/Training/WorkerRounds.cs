@@ -1,4 +1,4 @@
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Workers;
 
 namespace OrleansMl.Worker.Training;

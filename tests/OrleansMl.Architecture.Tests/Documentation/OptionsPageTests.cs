@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Gateway;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Grains.Datasets;
 using OrleansMl.Grains.Models;
 using OrleansMl.Grains.Schedules;

@@ -5,8 +5,8 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.History;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking.Mirroring;
-using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.History;
 

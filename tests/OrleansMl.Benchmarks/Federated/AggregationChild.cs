@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
 
 namespace OrleansMl.Benchmarks.Federated;
 

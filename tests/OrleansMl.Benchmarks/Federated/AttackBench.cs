@@ -1,6 +1,6 @@
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Federated.Simulation;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Robust;
 
 namespace OrleansMl.Benchmarks.Federated;
 

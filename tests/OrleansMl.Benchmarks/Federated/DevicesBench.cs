@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Benchmarks.Reports;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Updates.Numbers;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Benchmarks.Federated;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Core.Federated.Simulation;
-using OrleansMl.Core.Rounds.Robust;
 
 namespace OrleansMl.Benchmarks.Federated;
 

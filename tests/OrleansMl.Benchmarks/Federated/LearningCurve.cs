@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Benchmarks.Federated;
 

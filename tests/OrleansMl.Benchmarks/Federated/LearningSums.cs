@@ -1,8 +1,8 @@
 using System.Globalization;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Core.Rounds.Strategies;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Benchmarks.Federated;

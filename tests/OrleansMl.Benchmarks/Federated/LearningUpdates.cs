@@ -1,4 +1,4 @@
-using OrleansMl.Core.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Robust;
 
 namespace OrleansMl.Benchmarks.Federated;
 

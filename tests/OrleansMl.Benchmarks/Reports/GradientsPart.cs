@@ -2,11 +2,11 @@ using System.Globalization;
 using System.Text.Json;
 using OrleansMl.Benchmarks.Training;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Models;
-using OrleansMl.Engines.Torch.Reports.Interpretability;
+using OrleansMl.Engines.Torch.Reports.Explanations;
 using OrleansMl.Updates.Safetensors;
 using TorchSharp;
 

@@ -5,9 +5,9 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
+using OrleansMl.Engines.Torch.Distributed;
 using OrleansMl.Engines.Torch.Models;
-using OrleansMl.Engines.Torch.Sharing;
 using TorchSharp;
 
 namespace OrleansMl.Benchmarks.Training;

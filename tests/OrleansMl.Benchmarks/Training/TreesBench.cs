@@ -10,7 +10,7 @@ using OrleansMl.Client.Models;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Engines.Torch.Fitting.Trees;
+using OrleansMl.Engines.Torch.Estimators.Trees;
 
 namespace OrleansMl.Benchmarks.Training;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using OrleansMl.Benchmarks.Operations;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Benchmarks.WebConsole;
 

@@ -1,11 +1,11 @@
 using OrleansMl.Client.Federated;
 using OrleansMl.Client.Federated.Training;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Clusters;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Core.Rounds.Strategies;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Clusters;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Console.Tests.Sweep;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Console.Tests.Audit;
 

@@ -11,7 +11,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Tests.Home;
 

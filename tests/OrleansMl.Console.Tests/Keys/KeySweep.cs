@@ -6,7 +6,7 @@ using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Console.Tests.Sweep;
 using OrleansMl.Contracts.Serving.Limits;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Console.Tests.Keys;
 

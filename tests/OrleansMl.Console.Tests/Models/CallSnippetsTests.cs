@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using OrleansMl.Console.Models.Trying;
+using OrleansMl.Console.Models.Playground;
 using OrleansMl.Contracts.Models;
 
 namespace OrleansMl.Console.Tests.Models;

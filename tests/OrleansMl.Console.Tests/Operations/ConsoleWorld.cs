@@ -4,7 +4,7 @@ using OrleansMl.Client;
 using OrleansMl.Client.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 [assembly: AssemblyFixture(typeof(OrleansMl.Console.Tests.Operations.ConsoleWorld))]
 [assembly: AssemblyFixture(typeof(OrleansMl.Console.Tests.Operations.Browser))]

@@ -1,8 +1,8 @@
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Tests.Operations;
 

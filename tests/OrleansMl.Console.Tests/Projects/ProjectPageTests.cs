@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 using OrleansMl.Client;
 using OrleansMl.Client.Models;
 using OrleansMl.Console.Tests.Operations;
-using OrleansMl.Console.Tests.Trust;
+using OrleansMl.Console.Tests.Security;
 using OrleansMl.Console.Tests.Work;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;

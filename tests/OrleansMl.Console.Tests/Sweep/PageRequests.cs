@@ -5,8 +5,8 @@ using AngleSharp.Html.Dom;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.Problems;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Tests.Sweep;
 

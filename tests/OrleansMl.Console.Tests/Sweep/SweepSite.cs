@@ -4,7 +4,7 @@ using AngleSharp.Html.Dom;
 using OrleansMl.Client;
 using OrleansMl.Console.Tests.Operations;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Work;
 
 [assembly: AssemblyFixture(typeof(OrleansMl.Console.Tests.Sweep.SweepSite))]

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Tests.Federated;
 

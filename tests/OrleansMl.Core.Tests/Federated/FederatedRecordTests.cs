@@ -6,7 +6,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Core.Tests.Federated;
 

@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Tests.Serving.Pipelines;
 using OrleansMl.Services.Labeling;
 using OrleansMl.Services.Scoring;

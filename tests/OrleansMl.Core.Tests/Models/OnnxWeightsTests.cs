@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using OrleansMl.Services.Federated;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Tests.Models;

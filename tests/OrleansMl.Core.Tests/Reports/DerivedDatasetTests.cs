@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Core.Tests.Watching;
+using OrleansMl.Core.Tests.Monitoring;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Reports;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Tests.Reports;

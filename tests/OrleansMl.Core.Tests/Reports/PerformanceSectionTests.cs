@@ -4,7 +4,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Performance;
 using OrleansMl.Core.Reports.Performance.Slices;
-using OrleansMl.Core.Tests.Watching;
+using OrleansMl.Core.Tests.Monitoring;
 using OrleansMl.Core.Training.Metrics.Intervals;
 
 namespace OrleansMl.Core.Tests.Reports;

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Labeling;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Tests.Serving;
 

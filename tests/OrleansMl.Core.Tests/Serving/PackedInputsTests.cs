@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Tests.Serving;
 

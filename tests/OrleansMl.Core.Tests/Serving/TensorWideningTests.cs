@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Tests.Serving;
 

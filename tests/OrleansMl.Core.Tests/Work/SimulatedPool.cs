@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Tests.Work;

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Core.Graphs;
-using OrleansMl.Core.Serving;
 using static OrleansMl.Engines.Onnx.Tests.Serving.OnnxBytes;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;

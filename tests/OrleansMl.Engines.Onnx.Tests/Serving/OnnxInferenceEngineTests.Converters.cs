@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Tensors;
 using static OrleansMl.Engines.Onnx.Tests.Serving.OnnxBytes;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;

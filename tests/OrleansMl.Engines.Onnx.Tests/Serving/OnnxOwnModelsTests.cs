@@ -7,6 +7,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Engines.Onnx.Serving;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;

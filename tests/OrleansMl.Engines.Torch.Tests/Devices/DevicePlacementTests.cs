@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Robustness;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;

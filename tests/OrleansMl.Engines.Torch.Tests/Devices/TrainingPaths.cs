@@ -1,10 +1,10 @@
 using System.Text.Json;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Online;
-using OrleansMl.Core.Training.Sharing;
 using OrleansMl.Engines.Torch.Tests.Datasets;
+using OrleansMl.Engines.Torch.Tests.Distributed;
 using OrleansMl.Engines.Torch.Tests.FineTuning;
-using OrleansMl.Engines.Torch.Tests.Sharing;
 using OrleansMl.Engines.Torch.Tests.Training;
 using OrleansMl.Engines.Torch.Training;
 using OrleansMl.Updates.Safetensors;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch.Export;

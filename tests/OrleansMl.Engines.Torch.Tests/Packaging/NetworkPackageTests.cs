@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Pretrained;

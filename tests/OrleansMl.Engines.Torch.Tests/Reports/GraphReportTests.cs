@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Membership;
 using OrleansMl.Core.Reports.Performance;
 using OrleansMl.Core.Reports.Robustness;

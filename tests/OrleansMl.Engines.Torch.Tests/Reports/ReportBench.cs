@@ -9,7 +9,7 @@ using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Gradients;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Tests.Datasets;

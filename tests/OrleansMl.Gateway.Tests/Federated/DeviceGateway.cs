@@ -9,8 +9,8 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Operations;
-using OrleansMl.Gateway.Trust;
 using OrleansMl.Services.Federated.Selection;
 
 namespace OrleansMl.Gateway.Tests.Federated;

@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Federated.Devices;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Tests.Operations;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Tests.Federated;
 

@@ -12,7 +12,7 @@ using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Tests.Operations;
 using OrleansMl.Gateway.Tests.Serving.Grpc;
 using OrleansMl.Services.Limits;
-using OrleansMl.Testing.Trust;
+using OrleansMl.Testing.Security;
 
 namespace OrleansMl.Gateway.Tests.Limits;
 
@@ -25,7 +25,7 @@ public sealed class LimitTests(GatewayCluster cluster)
     private static string Digest(string key) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
 
-    private static void Secure(Gateway.Trust.SecurityOptions options) =>
+    private static void Secure(Gateway.Security.SecurityOptions options) =>
         options.ApiKeys = [$"root:{Digest(Bootstrap)}"];
 
     private Task<TestGateway> StartAsync(

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Testing.Operations;
-using OrleansMl.Testing.Trust;
+using OrleansMl.Testing.Security;
 
 namespace OrleansMl.Gateway.Tests.Operations;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Routing;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Tests.Operations;
 using OrleansMl.Gateway.Tests.Serving.Grpc;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Storage;
 using OrleansMl.Storage.Operations;

@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds.Clusters;
+using OrleansMl.Core.Federated.Rounds.Clusters;
 using OrleansMl.Grains.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;

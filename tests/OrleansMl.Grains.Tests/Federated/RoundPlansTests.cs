@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Grains.Federated.Jobs;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Tests.Federated;
 

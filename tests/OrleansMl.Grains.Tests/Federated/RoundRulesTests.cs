@@ -4,7 +4,7 @@ using OrleansMl.Grains.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Grains.Tests.Federated;

@@ -13,7 +13,7 @@ using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Testing.Artifacts;
 using OrleansMl.Testing.Federated;

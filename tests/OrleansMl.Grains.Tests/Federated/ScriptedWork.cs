@@ -4,7 +4,7 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Grains.Tests.Federated;
 

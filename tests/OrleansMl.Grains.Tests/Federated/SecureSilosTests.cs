@@ -1,11 +1,11 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Grains.Federated;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Services.Federated;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Updates.Safetensors;
 using OrleansMl.Updates.Secure;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.History;
 using OrleansMl.Core.History;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Services.History;
 
 namespace OrleansMl.Grains.Tests.History;

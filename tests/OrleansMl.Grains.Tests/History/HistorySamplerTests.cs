@@ -5,8 +5,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.History;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.History;
 
 namespace OrleansMl.Grains.Tests.History;

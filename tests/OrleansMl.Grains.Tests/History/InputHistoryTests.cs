@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.History;
 using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Grains.Tests.Monitoring;
 using OrleansMl.Grains.Tests.Operations;
 using OrleansMl.Grains.Tests.Serving;
-using OrleansMl.Grains.Tests.Watching;
 using OrleansMl.Services.History;
 
 namespace OrleansMl.Grains.Tests.History;

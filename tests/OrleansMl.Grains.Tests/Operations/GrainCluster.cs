@@ -13,12 +13,12 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Trust;
-using OrleansMl.Core.Watching.Quality;
 using OrleansMl.Core.Work;
 using OrleansMl.Grains.Scoring;
 using OrleansMl.Grains.Tests.Serving;
@@ -28,9 +28,9 @@ using OrleansMl.Testing.Artifacts;
 using OrleansMl.Testing.Datasets;
 using OrleansMl.Testing.Federated;
 using OrleansMl.Testing.Operations;
+using OrleansMl.Testing.Security;
 using OrleansMl.Testing.Serving;
 using OrleansMl.Testing.Training;
-using OrleansMl.Testing.Trust;
 
 namespace OrleansMl.Grains.Tests.Operations;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Grains.Tests.Operations;
-using OrleansMl.Services.Training.Sharing;
+using OrleansMl.Services.Training.Distributed;
 
 namespace OrleansMl.Grains.Tests.Training;
 

@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Silo.Tests.Federated;
+using OrleansMl.Silo.Tests.Security.Projects;
 using OrleansMl.Silo.Tests.Serving;
-using OrleansMl.Silo.Tests.Trust.Projects;
 
 namespace OrleansMl.Silo.Tests.Deletion;
 

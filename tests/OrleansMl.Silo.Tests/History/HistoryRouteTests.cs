@@ -8,7 +8,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Engines.Onnx.Tests.Serving;
 using OrleansMl.Services.History;
-using OrleansMl.Silo.Tests.Trust.Projects;
+using OrleansMl.Silo.Tests.Security.Projects;
 
 namespace OrleansMl.Silo.Tests.History;
 

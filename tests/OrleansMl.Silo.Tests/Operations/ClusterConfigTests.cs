@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Trust;
+using OrleansMl.Silo.Security;
 using YamlDotNet.RepresentationModel;
 
 namespace OrleansMl.Silo.Tests.Operations;

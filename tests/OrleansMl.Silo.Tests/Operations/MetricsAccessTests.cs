@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using OrleansMl.Client;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Silo.Tests.Serving;
 
 namespace OrleansMl.Silo.Tests.Operations;

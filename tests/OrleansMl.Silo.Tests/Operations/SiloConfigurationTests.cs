@@ -1,6 +1,6 @@
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Trust;
+using OrleansMl.Silo.Security;
 
 namespace OrleansMl.Silo.Tests.Operations;
 

@@ -3,8 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Distributed;
 using OrleansMl.Core.Training.Online;
-using OrleansMl.Core.Training.Sharing;
 
 namespace OrleansMl.Silo.Tests.Training;
 

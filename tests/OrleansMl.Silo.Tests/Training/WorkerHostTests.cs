@@ -2,7 +2,7 @@ using System.Diagnostics;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Silo.Training;
 
 namespace OrleansMl.Silo.Tests.Training;

@@ -3,7 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;

@@ -2,7 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 

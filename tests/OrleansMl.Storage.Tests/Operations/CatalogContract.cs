@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Tests.Operations;

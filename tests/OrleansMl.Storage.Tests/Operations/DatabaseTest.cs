@@ -1,18 +1,18 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Trust;
-using OrleansMl.Core.Watching.Quality;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Testing.Artifacts;
 using OrleansMl.Testing.Federated;
 using OrleansMl.Testing.Operations;
+using OrleansMl.Testing.Security;
 using OrleansMl.Testing.Serving;
 using OrleansMl.Testing.Training;
-using OrleansMl.Testing.Trust;
 
 namespace OrleansMl.Storage.Tests.Operations;
 

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Watching.Quality;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Storage.Tests.Operations;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
-using OrleansMl.Core.Rounds.Screening;
+using OrleansMl.Core.Federated.Rounds.Screening;
 using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Testing.Federated;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Testing.Operations;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Watching.Quality;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Testing.Operations;
 
 namespace OrleansMl.Testing.Serving;

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Console.Problems;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Home.Attention;
 

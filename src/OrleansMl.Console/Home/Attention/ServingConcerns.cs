@@ -1,6 +1,6 @@
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Models;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 
 namespace OrleansMl.Console.Home.Attention;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Updates.Codecs;
 
 namespace OrleansMl.Core.Federated.Configuration;

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Core.Federated.Configuration;
 

@@ -6,10 +6,10 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Core.Federated.Configuration;
 

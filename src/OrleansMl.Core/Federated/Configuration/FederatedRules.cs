@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Models;
-using OrleansMl.Core.Rounds.Strategies;
 
 namespace OrleansMl.Core.Federated.Configuration;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Federated.Configuration;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Core.Federated.Configuration;
 

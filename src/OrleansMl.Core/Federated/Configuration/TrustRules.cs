@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Privacy;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Core.Rounds.Strategies;
 using OrleansMl.Updates.Secure;
 
 namespace OrleansMl.Core.Federated.Configuration;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Federated.Devices;
 

@@ -4,8 +4,8 @@ using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Federated.Packaging;
 

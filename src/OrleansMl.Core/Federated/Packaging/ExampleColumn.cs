@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Interpretability;
+using OrleansMl.Core.Explanations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Updates.Tokenizers;

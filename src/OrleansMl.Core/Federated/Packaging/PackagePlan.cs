@@ -1,6 +1,6 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Federated.Packaging;
 

@@ -4,9 +4,9 @@ using OrleansMl.Core.Graphs.Gradients;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.WarmStart;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Core.Federated.Packaging;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Updates.Tokenizers;

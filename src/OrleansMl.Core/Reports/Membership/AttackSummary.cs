@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Membership;
+using OrleansMl.Core.Privacy.MembershipInference;
 
 namespace OrleansMl.Core.Reports.Membership;
 

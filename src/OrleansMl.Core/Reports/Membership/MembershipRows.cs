@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Core.Serving.Explanations;
 
 namespace OrleansMl.Core.Reports.Membership;
 

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Core.Membership;
-using OrleansMl.Core.Reports.Interpretability;
+using OrleansMl.Core.Privacy.MembershipInference;
+using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
 
 namespace OrleansMl.Core.Reports.Membership;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Reports.Robustness;
 

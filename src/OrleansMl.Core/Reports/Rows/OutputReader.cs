@@ -3,12 +3,11 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Models.Outputs;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Metrics;
-using OrleansMl.Core.Watching;
 
 namespace OrleansMl.Core.Reports.Rows;
 

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Comparing;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
@@ -78,7 +78,7 @@ internal sealed record ReportTarget(
                 $"label: model {version.Id} has several targets, so 'label' must name one of them. Expected one of {string.Join(", ", targets.Select(target => $"'{target.Name}'"))}, got '{label}'."
             );
 
-        var first = Serving.Rows.TrainedColumns.SignatureOf(version).Outputs[0];
+        var first = Tensors.TrainedColumns.SignatureOf(version).Outputs[0];
         var only = ComparedOutput.Of(version, [column with { Name = first.Column ?? first.Name }])[
             0
         ];

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Batching;
 

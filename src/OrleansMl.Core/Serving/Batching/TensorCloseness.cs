@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Batching;
 

@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Batching;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Importing;
 

@@ -1,4 +1,5 @@
 using OrleansMl.Core.Serving.Pipelines.Operations;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines;
 

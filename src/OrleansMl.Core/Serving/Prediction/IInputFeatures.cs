@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Prediction;
 

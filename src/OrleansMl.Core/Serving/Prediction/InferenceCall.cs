@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Prediction;
 

@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Sequences;
 

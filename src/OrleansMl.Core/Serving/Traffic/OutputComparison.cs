@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Traffic;
 

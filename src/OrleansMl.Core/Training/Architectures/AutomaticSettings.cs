@@ -8,8 +8,8 @@ using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
 

@@ -3,8 +3,8 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Architectures.Text;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
 

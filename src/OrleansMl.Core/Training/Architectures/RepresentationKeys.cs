@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures.Images;
 using OrleansMl.Core.Training.Configuration;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Architectures;
 

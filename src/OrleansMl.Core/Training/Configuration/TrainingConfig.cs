@@ -6,11 +6,11 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Configuration.Kinds;
 using OrleansMl.Core.Training.FineTuning;
 using OrleansMl.Core.Training.Pretrained;
-using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Core.Training.Configuration;

@@ -1,7 +1,7 @@
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Kinds;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.Configuration;
 

@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
 using OrleansMl.Core.Training.Pretrained;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

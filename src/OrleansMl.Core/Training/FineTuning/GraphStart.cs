@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
-using OrleansMl.Core.Training.Continuing;
+using OrleansMl.Core.Training.WarmStart;
 
 namespace OrleansMl.Core.Training.FineTuning;
 

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Training.Sharing;
+using OrleansMl.Core.Training.Distributed;
 
 namespace OrleansMl.Core.Training.Workers;
 

@@ -3,8 +3,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Importing;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 

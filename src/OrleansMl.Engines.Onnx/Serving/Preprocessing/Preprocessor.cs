@@ -4,8 +4,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;
 

@@ -6,7 +6,7 @@ using Microsoft.ML.OnnxRuntime;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Preprocessing;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Updates.Tokenizers;
 
 namespace OrleansMl.Engines.Onnx.Serving.Preprocessing;

@@ -8,6 +8,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.Images;
 using OrleansMl.Core.Preprocessing;
 using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Core.Training.Pretrained;

@@ -12,8 +12,8 @@ using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Gateway.Federated.Grpc.Protocol;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Federated.Grpc;
 

@@ -6,7 +6,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Labeling.Manual;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Labeling.Manual;
 
 namespace OrleansMl.Gateway.Labeling.Manual;

@@ -7,7 +7,7 @@ using OrleansMl.Contracts.Labeling.Manual;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Labeling.Manual;
 
 namespace OrleansMl.Gateway.Labeling.Manual;

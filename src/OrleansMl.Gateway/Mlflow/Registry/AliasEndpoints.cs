@@ -6,7 +6,7 @@ using OrleansMl.Core.Models;
 using OrleansMl.Core.Registry;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Rollout;
 using OrleansMl.Services.Serving.Routing;
 

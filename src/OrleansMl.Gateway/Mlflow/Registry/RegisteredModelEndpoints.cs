@@ -4,11 +4,11 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Registry;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Mlflow.Registry;
 

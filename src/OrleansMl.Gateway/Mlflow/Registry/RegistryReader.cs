@@ -6,11 +6,11 @@ using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Registry;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
-using OrleansMl.Core.Trust;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Gateway.Mlflow.Registry;
 

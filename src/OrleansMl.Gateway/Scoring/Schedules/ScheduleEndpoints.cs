@@ -13,10 +13,10 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Scoring.Schedules;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Operations;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Gateway.Scoring.Schedules;

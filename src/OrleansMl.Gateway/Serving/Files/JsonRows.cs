@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Files;
 

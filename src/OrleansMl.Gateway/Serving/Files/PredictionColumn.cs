@@ -4,7 +4,7 @@ using System.Text.Json;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Models.Outputs;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Files;

@@ -1,8 +1,8 @@
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Serving.Json;
-using OrleansMl.Services.Serving.Rows;
+using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Gateway.Serving.Files;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Gateway.Serving.Files;
 

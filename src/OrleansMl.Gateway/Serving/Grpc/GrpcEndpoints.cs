@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 

@@ -1,10 +1,10 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Limits;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 

@@ -7,9 +7,9 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
 using OrleansMl.Gateway.Serving.Repository;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 

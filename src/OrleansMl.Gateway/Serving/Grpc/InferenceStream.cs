@@ -1,8 +1,8 @@
 using System.Threading.Channels;
 using Grpc.Core;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving.Grpc;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Serving.Json;
 
 namespace OrleansMl.Gateway.Serving.Invocations;

@@ -4,8 +4,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Pipelines;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Serving.Pipelines;
 
 namespace OrleansMl.Gateway.Serving.Pipelines;

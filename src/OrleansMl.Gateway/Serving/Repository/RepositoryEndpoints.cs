@@ -7,8 +7,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Gateway.Serving.OpenInference;
-using OrleansMl.Gateway.Trust;
 
 namespace OrleansMl.Gateway.Serving.Repository;
 

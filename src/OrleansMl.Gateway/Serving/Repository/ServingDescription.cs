@@ -1,10 +1,10 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Core.Trust;
-using OrleansMl.Gateway.Trust;
+using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Gateway.Serving.Repository;

@@ -1,10 +1,10 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Trust;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Core.Security;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;

@@ -6,7 +6,7 @@ using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;

@@ -1,10 +1,10 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;

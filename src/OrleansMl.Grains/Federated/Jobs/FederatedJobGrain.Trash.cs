@@ -2,8 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Rounds;
 using OrleansMl.Services.Deletion;
 
 namespace OrleansMl.Grains.Federated.Jobs;

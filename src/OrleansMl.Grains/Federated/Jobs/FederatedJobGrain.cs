@@ -7,15 +7,15 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 

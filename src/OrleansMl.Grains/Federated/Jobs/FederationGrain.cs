@@ -1,7 +1,7 @@
 using Orleans.Concurrency;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Trust;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Core.Security;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Federated.Jobs;

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Services.Federated.Devices;
 
 namespace OrleansMl.Grains.Federated.Jobs;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Federated.Jobs;

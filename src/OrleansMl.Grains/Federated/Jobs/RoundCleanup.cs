@@ -2,7 +2,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Privacy;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 
 namespace OrleansMl.Grains.Federated.Jobs;
 

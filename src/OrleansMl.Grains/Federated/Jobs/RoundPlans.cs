@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Training.Schedules;
 using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Selection;

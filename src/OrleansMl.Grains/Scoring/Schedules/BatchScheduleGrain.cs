@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Schedules;
 using OrleansMl.Core.Scoring.Schedules;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Grains.Flows;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;

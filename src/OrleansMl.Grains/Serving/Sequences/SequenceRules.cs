@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Sequences;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving;
 
 namespace OrleansMl.Grains.Serving.Sequences;

@@ -4,15 +4,15 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Traffic;
-using OrleansMl.Core.Watching.Quality;
 using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Deletion;
+using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Security;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
-using OrleansMl.Services.Trust;
-using OrleansMl.Services.Watching;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 

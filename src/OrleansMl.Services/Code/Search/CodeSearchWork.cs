@@ -3,8 +3,8 @@ using OrleansMl.Contracts.Code;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Code.Search;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Core.Trust;
 using OrleansMl.Core.Work;
 using OrleansMl.Services.Work;
 

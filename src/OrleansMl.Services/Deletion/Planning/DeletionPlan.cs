@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion.Planning;
 

@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 
 namespace OrleansMl.Services.Deletion.Planning;
 

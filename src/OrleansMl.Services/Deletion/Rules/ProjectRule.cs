@@ -4,8 +4,8 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Deletion.Planning;
 using OrleansMl.Services.Lineage;
 

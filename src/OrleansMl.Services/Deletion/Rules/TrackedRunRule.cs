@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Deletion.Planning;
 
 namespace OrleansMl.Services.Deletion.Rules;

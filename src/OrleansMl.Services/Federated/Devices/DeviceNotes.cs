@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds.Screening;
+using OrleansMl.Core.Federated.Rounds.Screening;
 
 namespace OrleansMl.Services.Federated.Devices;
 

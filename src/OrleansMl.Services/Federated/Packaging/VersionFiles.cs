@@ -3,7 +3,7 @@ using OrleansMl.Core.Federated.Packaging;
 using OrleansMl.Core.Graphs;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.FineTuning;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Federated.Packaging;

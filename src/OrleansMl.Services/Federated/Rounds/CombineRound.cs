@@ -3,7 +3,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Packaging;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Services.Federated.Aggregation;
 
 namespace OrleansMl.Services.Federated.Rounds;
 

@@ -2,7 +2,7 @@ using Orleans.Concurrency;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Devices;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
 
 namespace OrleansMl.Services.Federated.Rounds;

@@ -1,4 +1,4 @@
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Services.Federated.Rounds;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Noise;

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Trust;
-using OrleansMl.Services.Federated.Combining;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Security;
+using OrleansMl.Services.Federated.Aggregation;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
 

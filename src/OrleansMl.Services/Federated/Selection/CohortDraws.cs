@@ -3,7 +3,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Federated.Privacy;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Security;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Services.Federated.Selection;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Services.Federated.Aggregation;
 
 namespace OrleansMl.Services.Federated.Updates;
 

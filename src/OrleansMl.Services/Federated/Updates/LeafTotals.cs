@@ -1,6 +1,6 @@
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 
 namespace OrleansMl.Services.Federated.Updates;
 

@@ -1,7 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Secure;

@@ -1,10 +1,10 @@
 using Microsoft.Win32.SafeHandles;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Core.Rounds.Screening;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Screening;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Updates.Codecs;
 using OrleansMl.Updates.Safetensors;
 

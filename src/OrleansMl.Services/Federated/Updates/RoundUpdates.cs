@@ -1,5 +1,5 @@
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Robust;
 using OrleansMl.Services.Federated.Rounds;
 
 namespace OrleansMl.Services.Federated.Updates;

@@ -2,10 +2,10 @@ using System.Globalization;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Clusters;
-using OrleansMl.Core.Rounds.FixedPoint;
-using OrleansMl.Core.Rounds.Screening;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Clusters;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Screening;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Updates.Codecs;
 

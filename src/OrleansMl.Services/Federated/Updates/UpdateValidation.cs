@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using OrleansMl.Core.Rounds;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Core.Rounds.Strategies;
-using OrleansMl.Services.Federated.Combining;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Rounds;
-using OrleansMl.Services.Federated.Starting;
+using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 using OrleansMl.Updates.Codecs;
 

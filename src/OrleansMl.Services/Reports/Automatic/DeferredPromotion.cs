@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Services.Comparing;
+using OrleansMl.Services.Evaluation;
 
 namespace OrleansMl.Services.Reports.Automatic;
 

@@ -1,6 +1,5 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Statistics;
 

@@ -4,11 +4,10 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Models.Outputs;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Explanations;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Serving.Explanations;
 

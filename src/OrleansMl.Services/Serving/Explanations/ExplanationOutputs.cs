@@ -1,9 +1,8 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Explanations;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Serving.Explanations;
 

@@ -1,9 +1,9 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving.Explanations;
+using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Services.Serving.Explanations;
 

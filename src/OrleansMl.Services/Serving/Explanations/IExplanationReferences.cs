@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Watching;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Explanations;

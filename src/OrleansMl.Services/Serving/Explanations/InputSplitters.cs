@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Serving.Explanations;
+using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Explanations;

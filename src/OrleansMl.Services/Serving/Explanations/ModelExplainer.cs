@@ -3,12 +3,12 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Explanations.Trees;
 using OrleansMl.Core.Models.Outputs;
-using OrleansMl.Core.Serving;
-using OrleansMl.Core.Serving.Explanations;
+using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Watching;
-using OrleansMl.Core.Watching.Explanations;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
 using OrleansMl.Services.Serving.Routing;
 

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
-using OrleansMl.Core.Serving.Explanations;
+using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Explanations.Trees;
 using OrleansMl.Core.Serving.Routing;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Trees;
-using OrleansMl.Core.Watching.Explanations;
 using OrleansMl.Updates.Safetensors;
 
 namespace OrleansMl.Services.Serving.Explanations;

@@ -1,10 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
 using OrleansMl.Core.Serving.Statistics;
-using OrleansMl.Core.Trust;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Prediction;
 
 namespace OrleansMl.Services.Serving.Pipelines;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
 using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Caching;
 using OrleansMl.Services.Serving.Explanations;
 using OrleansMl.Services.Serving.Routing;

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving.Prediction;
-using OrleansMl.Core.Serving.Rows;
 using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Services.Serving.Traffic;

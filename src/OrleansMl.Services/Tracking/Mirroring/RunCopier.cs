@@ -6,10 +6,10 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking;
 using OrleansMl.Core.Tracking.Mirroring;
 using OrleansMl.Core.Training;
-using OrleansMl.Core.Trust;
 using OrleansMl.Services.Search;
 using OrleansMl.Services.Work;
 

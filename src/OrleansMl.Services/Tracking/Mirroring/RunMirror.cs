@@ -1,8 +1,8 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Tracking.Mirroring;
-using OrleansMl.Core.Trust;
 
 namespace OrleansMl.Services.Tracking.Mirroring;
 

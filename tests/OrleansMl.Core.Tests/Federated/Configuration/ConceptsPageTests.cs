@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using OrleansMl.Core.Federated.Configuration;
-using OrleansMl.Core.Rounds.Robust;
-using OrleansMl.Core.Rounds.Strategies;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Strategies;
 using OrleansMl.Core.Tests.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Federated.Configuration;

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Robustness;
-using OrleansMl.Core.Tests.Watching;
+using OrleansMl.Core.Tests.Monitoring;
 
 namespace OrleansMl.Core.Tests.Reports.Robustness;
 

@@ -1,9 +1,8 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Tests.Serving.Batching;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Traffic;
-using OrleansMl.Core.Watching.Quality;
+using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Traffic;
 

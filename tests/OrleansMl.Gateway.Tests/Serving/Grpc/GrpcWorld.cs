@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Net.Client;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
+using OrleansMl.Core.Tensors;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
 using OrleansMl.Gateway.Tests.Operations;
 
@@ -47,7 +47,7 @@ internal sealed class GrpcWorld : IAsyncDisposable
     public static async Task<GrpcWorld> StartAsync(
         GatewayCluster cluster,
         Action<GatewayOptions>? configure = null,
-        Action<OrleansMl.Gateway.Trust.SecurityOptions>? secure = null
+        Action<OrleansMl.Gateway.Security.SecurityOptions>? secure = null
     )
     {
         var gateway = await TestGateway.StartAsync(cluster, configure, secure);

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Prediction;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Grains.Tests.Serving.Sequences;
 

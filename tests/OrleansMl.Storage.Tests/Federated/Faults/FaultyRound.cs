@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Federated;
-using OrleansMl.Core.Rounds;
+using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Storage.Federated;
 using OrleansMl.Storage.Operations;
 using OrleansMl.Updates.Numbers;

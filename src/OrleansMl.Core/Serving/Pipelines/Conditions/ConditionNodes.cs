@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 

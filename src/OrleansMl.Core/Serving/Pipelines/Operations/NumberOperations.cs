@@ -5,6 +5,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Serving.Pipelines.Conditions;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines.Operations;
 

@@ -1,4 +1,4 @@
-using OrleansMl.Core.Serving.Rows;
+using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Data.Datasets.Tables.Cells;
 

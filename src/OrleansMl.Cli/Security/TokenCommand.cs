@@ -1,0 +1,88 @@
+using System.CommandLine;
+using OrleansMl.Contracts.Trust;
+
+namespace OrleansMl.Cli.Security;
+
+/// <summary><c>oml token</c>.</summary>
+internal static class TokenCommand
+{
+    public static Command Build() =>
+        new Command(
+            "token",
+            "Manage access tokens for .NET programs that connect to the cluster directly as Orleans clients."
+        )
+        {
+            Issue(),
+            Rotate(),
+        }.Examples(
+            "oml token issue --role predictor --model 'shop-*' --minutes 5",
+            "oml token rotate-key"
+        );
+
+    private static Command Issue()
+    {
+        var command = new Command("issue", "Print a token.");
+        var roles = command.Option<AccessRole[]>(
+            "--role",
+            "A role to grant to the token. Default: all of the caller's roles. You can repeat this option."
+        );
+        var models = command.Option<string[]>(
+            "--model PATTERN",
+            "A model that the token may access; '*' is a wildcard. Default: all models the caller may access."
+        );
+        var project = command.Option<string?>(
+            "--project NAME",
+            "The only project in which the token is valid. Default: all of the caller's projects."
+        );
+        var minutes = command.Option<double?>(
+            "--minutes",
+            "Token lifetime in minutes. If you omit this option, the token gets the cluster's default lifetime."
+        );
+        command.Examples("oml token issue --role predictor --minutes 5");
+        return command.Runs(async session =>
+        {
+            var asked = session.Get(roles) ?? [];
+            var patterns = session.Get(models) ?? [];
+            var answer = await session.Client.Tokens.IssueAsync(
+                new ClusterTokenRequest
+                {
+                    Roles = asked.Length == 0 ? null : asked,
+                    Models = patterns.Length == 0 ? null : patterns,
+                    Project = session.Get(project),
+                    LifetimeSeconds = session.Get(minutes) * 60,
+                },
+                session.Stopping
+            );
+            session.Result(
+                answer,
+                () =>
+                {
+                    var byProject = answer.Projects?.Select(each =>
+                        $"; in {each.Key}: {each.Value}"
+                    );
+                    session.Line(answer.Token);
+                    session.Note(
+                        $"token for {answer.Subject}: permissions {answer.Permissions}{string.Concat(byProject ?? [])}; models {string.Join(", ", answer.Models)}; expires {TextFormat.Time(answer.ExpiresAt)}"
+                    );
+                }
+            );
+        });
+    }
+
+    private static Command Rotate()
+    {
+        var command = new Command(
+            "rotate-key",
+            "Rotate the token signing key; existing tokens stay valid until they expire."
+        );
+        command.Examples("oml token rotate-key");
+        return command.Runs(async session =>
+        {
+            var answer = await session.Client.Tokens.RotateKeyAsync(session.Stopping);
+            session.Result(
+                answer,
+                $"key {answer.Id} will sign tokens starting at {TextFormat.Time(answer.SignsFrom)}"
+            );
+        });
+    }
+}

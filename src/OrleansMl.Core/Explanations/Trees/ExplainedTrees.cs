@@ -1,0 +1,111 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Regression;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Trees;
+
+namespace OrleansMl.Core.Explanations.Trees;
+
+/// <summary>The trees of a version, to explain its answers by: numbers in their own unit, classes by the score that their probabilities are made of.</summary>
+/// <param name="plan">How they were planned.</param>
+/// <param name="trees">By output.</param>
+public sealed class ExplainedTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees)
+{
+    /// <summary>What each player adds to an answer.</summary>
+    /// <param name="output">An output of numbers.</param>
+    /// <param name="target">The element of its row; null: the largest.</param>
+    /// <param name="row">One row of each input.</param>
+    /// <param name="baseline">What it is compared with.</param>
+    /// <param name="playerOf">The player of an input's feature.</param>
+    /// <param name="players">How many there are.</param>
+    /// <returns>With the element that was explained.</returns>
+    /// <exception cref="InvalidInputException">There is no such element.</exception>
+    public (AttributionResult Result, int Target) Explain(
+        string output,
+        int? target,
+        IReadOnlyList<InferenceTensor> row,
+        IReadOnlyList<InferenceTensor> baseline,
+        Func<string, int, int> playerOf,
+        int players
+    )
+    {
+        var head = plan.Heads.First(h =>
+            output == h.Name
+            || output == PlanSignature.ProbabilitiesOutput(h)
+            || output == PlanSignature.ProbabilityOutput(h)
+        );
+        var (ours, other) = (TreeRow.Of(plan, row), TreeRow.Of(plan, baseline));
+        head = SourceOf(head, ours);
+        var fitted = trees[head.Name];
+        var (score, begin) = (Scores(fitted, ours), Scores(fitted, other));
+        // Of two classes the trees tell the second from the first.
+        var isOfTwo = head.Type is FeatureType.Category && score.Length == 1;
+        var width = isOfTwo ? 2 : score.Length;
+        var element =
+            target
+            ?? (
+                isOfTwo
+                    ? score[0] > 0
+                        ? 1
+                        : 0
+                    : Array.IndexOf(score, score.Max())
+            );
+        if (element < 0 || element >= width)
+            throw new InvalidInputException(
+                $"explain.target: expected an index from 0 to {width - 1} for the output '{output}', got {element}."
+            );
+        var place = isOfTwo ? 0 : element;
+        var scale =
+            head.Type is FeatureType.Number ? head.TargetScale
+            : isOfTwo && element == 0 ? -1
+            : 1;
+        var shift = head.TargetShift + (head.TargetOffset ?? 0);
+        var shapley = new TreeShapley([Widen(other)], PlayersOf(playerOf), players);
+        double[][] rows = [Widen(ours)];
+        double[][] contributions = [new double[players]];
+        for (var i = place; i < fitted.Trees.Count; i += score.Length)
+            shapley.Add(fitted.Trees[i], scale, rows, contributions);
+        return (
+            new AttributionResult(
+                (score[place] * scale) + shift,
+                (begin[place] * scale) + shift,
+                contributions[0]
+            ),
+            element
+        );
+    }
+
+    /// <summary>Returns the output whose trees give a row's prediction: another quantile's, if the two cross and are swapped.</summary>
+    private HeadPlan SourceOf(HeadPlan head, float[] row)
+    {
+        foreach (var group in QuantileGroups.Of(plan.Heads))
+        {
+            var rank = Array.FindIndex(group, i => plan.Heads[i].Name == head.Name);
+            if (rank >= 0)
+                return group
+                    .Select(i => plan.Heads[i])
+                    .OrderBy(h => (Scores(trees[h.Name], row)[0] * h.TargetScale) + h.TargetShift)
+                    .ElementAt(rank);
+        }
+        return head;
+    }
+
+    private static double[] Widen(float[] row) => Array.ConvertAll(row, value => (double)value);
+
+    private int[] PlayersOf(Func<string, int, int> playerOf) =>
+        [
+            .. plan.Inputs.SelectMany(input =>
+                Enumerable.Range(0, input.Width).Select(feature => playerOf(input.Name, feature))
+            ),
+        ];
+
+    private static double[] Scores(HeadTrees trees, float[] row)
+    {
+        double[] scores = [.. trees.Begin];
+        for (var i = 0; i < trees.Trees.Count; i++)
+            scores[i % scores.Length] += trees.Trees[i].Answer(row);
+        return scores;
+    }
+}

@@ -1,0 +1,104 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+
+namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
+
+/// <summary>
+/// <c>sum += round(value · factor)</c> in 64-bit integers. Each step is one IEEE operation a value – widen, multiply, add – so
+/// that vectors of any width and plain code give the same bits. Multiplication and addition are never fused.
+/// </summary>
+internal static class FixedPointKernels
+{
+    /// <summary>
+    /// 1.5 · 2⁵²: a number below 2⁵¹ in magnitude, added to it, loses its fraction by the processor's own rounding (half to even),
+    /// and the sum's bits are then the whole number beside this one's bits. No processor before AVX-512 converts doubles to 64-bit
+    /// integers in vectors.
+    /// </summary>
+    private const double Magic = 6_755_399_441_055_744;
+
+    /// <summary>Its bits.</summary>
+    private const long MagicBits = 0x4338_0000_0000_0000;
+
+    /// <summary>Adds one update.</summary>
+    /// <param name="sums">The sums.</param>
+    /// <param name="values">As many.</param>
+    /// <param name="factor">Coefficient · 2^bits.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Add(Span<long> sums, ReadOnlySpan<float> values, double factor)
+    {
+        var i = 0;
+        ref var sum = ref MemoryMarshal.GetReference(sums);
+        ref var value = ref MemoryMarshal.GetReference(values);
+        if (Vector256.IsHardwareAccelerated)
+        {
+            var factors = Vector256.Create(factor);
+            var bits = Vector256.Create(MagicBits);
+            for (; i <= sums.Length - Vector256<long>.Count; i += Vector256<long>.Count)
+            {
+                ref var place = ref Unsafe.Add(ref sum, i);
+                (
+                    Vector256.LoadUnsafe(ref place)
+                    - bits
+                    + Units(ref Unsafe.Add(ref value, i), factors)
+                ).StoreUnsafe(ref place);
+            }
+        }
+        AddPlainly(sums[i..], values[i..], factor);
+    }
+
+    /// <summary>Adds four updates: the sums are loaded and stored once for all, which is most of the work of adding one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Add(
+        Span<long> sums,
+        ReadOnlySpan<float> values0,
+        ReadOnlySpan<float> values1,
+        ReadOnlySpan<float> values2,
+        ReadOnlySpan<float> values3,
+        ReadOnlySpan<double> factors
+    )
+    {
+        var i = 0;
+        if (Vector256.IsHardwareAccelerated)
+        {
+            ref var sum = ref MemoryMarshal.GetReference(sums);
+            ref var v0 = ref MemoryMarshal.GetReference(values0);
+            ref var v1 = ref MemoryMarshal.GetReference(values1);
+            ref var v2 = ref MemoryMarshal.GetReference(values2);
+            ref var v3 = ref MemoryMarshal.GetReference(values3);
+            var f0 = Vector256.Create(factors[0]);
+            var f1 = Vector256.Create(factors[1]);
+            var f2 = Vector256.Create(factors[2]);
+            var f3 = Vector256.Create(factors[3]);
+            var bits = Vector256.Create(unchecked(4 * MagicBits));
+            for (; i <= sums.Length - Vector256<long>.Count; i += Vector256<long>.Count)
+            {
+                ref var place = ref Unsafe.Add(ref sum, i);
+                var a = Units(ref Unsafe.Add(ref v0, i), f0) + Units(ref Unsafe.Add(ref v1, i), f1);
+                var b = Units(ref Unsafe.Add(ref v2, i), f2) + Units(ref Unsafe.Add(ref v3, i), f3);
+                (Vector256.LoadUnsafe(ref place) - bits + (a + b)).StoreUnsafe(ref place);
+            }
+        }
+        AddPlainly(sums[i..], values0[i..], factors[0]);
+        AddPlainly(sums[i..], values1[i..], factors[1]);
+        AddPlainly(sums[i..], values2[i..], factors[2]);
+        AddPlainly(sums[i..], values3[i..], factors[3]);
+    }
+
+    /// <summary>What all others have to equal.</summary>
+    public static void AddPlainly(Span<long> sums, ReadOnlySpan<float> values, double factor)
+    {
+        for (var i = 0; i < sums.Length; i++)
+            sums[i] = unchecked(
+                sums[i] + (BitConverter.DoubleToInt64Bits((values[i] * factor) + Magic) - MagicBits)
+            );
+    }
+
+    /// <summary>Four values in units, plus the bits of <see cref="Magic"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<long> Units(ref float value, Vector256<double> factors) =>
+        (
+            (Vector256.WidenLower(Vector128.LoadUnsafe(ref value).ToVector256Unsafe()) * factors)
+            + Vector256.Create(Magic)
+        ).AsInt64();
+}

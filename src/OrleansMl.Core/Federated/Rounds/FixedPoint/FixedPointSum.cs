@@ -1,0 +1,212 @@
+namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
+
+/// <summary>
+/// A sum of updates in 64-bit integers, which wrap: the same updates give the same bits in any order, over any tree of sums and
+/// after any replay. Several threads may add to different windows (<see cref="RoundWindow"/>) at once, never to one.
+/// </summary>
+public sealed class FixedPointSum : IDisposable
+{
+    /// <summary>
+    /// Elements that are added up at once. Their sums, 128 KiB, stay in a core's second cache, and each update is read in runs that
+    /// are long enough for the processor to fetch ahead: 1,024 took 1.5 times as long, 65,536 as well.
+    /// </summary>
+    private const int Tile = 16_384;
+
+    private const int Together = 4;
+
+    private readonly SumMemory _memory;
+
+    /// <summary>Which windows were touched: memory is cleared as it is first used, by the thread that uses it, and not a pass earlier.</summary>
+    private readonly bool[] _begun;
+
+    /// <summary>A sum of nothing.</summary>
+    /// <param name="elements">Of each update, at least 0; eight bytes of memory are taken for each.</param>
+    public FixedPointSum(long elements)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(elements);
+        Elements = elements;
+        _begun = new bool[RoundWindow.Count(elements)];
+        _memory = SumMemory.Take(elements);
+    }
+
+    /// <summary>Of each update.</summary>
+    public long Elements { get; }
+
+    /// <summary>Adds <c>round(value · coefficient · 2^bits)</c>, half to even.</summary>
+    /// <param name="offset">The first value's element.</param>
+    /// <param name="values">Such that <see cref="FixedPointScale.Fits"/>.</param>
+    /// <param name="coefficient">The update's.</param>
+    /// <param name="bits">The round's scale; the same for every update of a sum.</param>
+    public void Add(long offset, ReadOnlySpan<float> values, double coefficient, int bits)
+    {
+        Check(offset, values.Length);
+        var factor = coefficient * FixedPointScale.Unit(bits);
+        while (values.Length > 0)
+        {
+            var sums = Part(offset, values.Length);
+            FixedPointKernels.Add(sums, values[..sums.Length], factor);
+            values = values[sums.Length..];
+            offset += sums.Length;
+        }
+    }
+
+    /// <summary>Adds a window of several updates, a tile of all of them at a time: the sums stay in the cache.</summary>
+    /// <param name="offset">The first value's element in the model.</param>
+    /// <param name="slices">All of the same length.</param>
+    /// <param name="bits">The round's scale.</param>
+    public void AddMany(long offset, ReadOnlySpan<UpdateSlice> slices, int bits)
+    {
+        if (slices.Length == 0)
+            return;
+        var length = slices[0].Values.Length;
+        foreach (var slice in slices)
+            if (slice.Values.Length != length)
+                throw new ArgumentException(
+                    $"Updates differ in length: one has {slice.Values.Length} values, another has {length}.",
+                    nameof(slices)
+                );
+        Check(offset, length);
+        AddTiles(offset, 0, length, slices, bits);
+    }
+
+    /// <summary>Adds several whole updates, window by window.</summary>
+    /// <param name="updates">Each with <see cref="Elements"/> values.</param>
+    /// <param name="bits">The round's scale.</param>
+    /// <param name="workers">Run the loop.</param>
+    public void AddMany(ReadOnlyMemory<UpdateSlice> updates, int bits, IWorkers workers)
+    {
+        ArgumentNullException.ThrowIfNull(workers);
+        foreach (var update in updates.Span)
+            if (update.Values.Length != Elements)
+                throw new ArgumentException(
+                    $"An update has {update.Values.Length} values, but aggregation expects {Elements}.",
+                    nameof(updates)
+                );
+        workers.ForEach(
+            updates.Length == 0 ? 0 : _begun.Length,
+            window =>
+            {
+                var (offset, count) = RoundWindow.At(window, Elements);
+                AddTiles(offset, (int)offset, count, updates.Span, bits);
+            }
+        );
+    }
+
+    /// <summary>Adds another sum of the same scale.</summary>
+    public void Add(FixedPointSum other)
+    {
+        ArgumentNullException.ThrowIfNull(other);
+        if (other.Elements != Elements)
+            throw new ArgumentException(
+                $"Cannot combine sums of different lengths: expected {Elements} elements, got {other.Elements}.",
+                nameof(other)
+            );
+        for (var window = 0; window < _begun.Length; window++)
+        {
+            var (offset, _) = RoundWindow.At(window, Elements);
+            Add(offset, other.Window(window));
+        }
+    }
+
+    /// <summary>Adds sums of the same scale, wrapping.</summary>
+    /// <param name="offset">The first one's element.</param>
+    /// <param name="sums">Of some updates.</param>
+    public void Add(long offset, ReadOnlySpan<long> sums)
+    {
+        Check(offset, sums.Length);
+        while (sums.Length > 0)
+        {
+            var own = Part(offset, sums.Length);
+            for (var i = 0; i < own.Length; i++)
+                own[i] = unchecked(own[i] + sums[i]);
+            sums = sums[own.Length..];
+            offset += own.Length;
+        }
+    }
+
+    /// <summary>Copies sums out.</summary>
+    /// <param name="offset">The first one's element.</param>
+    /// <param name="into">Filled whole.</param>
+    public void Read(long offset, Span<long> into)
+    {
+        Check(offset, into.Length);
+        while (into.Length > 0)
+        {
+            var own = Part(offset, into.Length);
+            own.CopyTo(into);
+            into = into[own.Length..];
+            offset += own.Length;
+        }
+    }
+
+    /// <summary>The sums of a window, in place: not to be used after <see cref="Dispose"/>.</summary>
+    /// <param name="window">From 0 to below <see cref="RoundWindow.Count"/>.</param>
+    public ReadOnlySpan<long> Window(long window)
+    {
+        var (offset, count) = RoundWindow.At(window, Elements);
+        Check(offset, count);
+        return Part(offset, count);
+    }
+
+    /// <summary>Gives the memory back. Nothing may use the sum any more.</summary>
+    public void Dispose() => _memory.Dispose();
+
+    private void AddTiles(
+        long offset,
+        int first,
+        int count,
+        ReadOnlySpan<UpdateSlice> slices,
+        int bits
+    )
+    {
+        var unit = FixedPointScale.Unit(bits);
+        Span<double> factors = stackalloc double[Together];
+        while (count > 0)
+        {
+            var sums = Part(offset, Math.Min(Tile, count));
+            var i = 0;
+            for (; i <= slices.Length - Together; i += Together)
+            {
+                for (var k = 0; k < Together; k++)
+                    factors[k] = slices[i + k].Coefficient * unit;
+                FixedPointKernels.Add(
+                    sums,
+                    slices[i].Values.Span.Slice(first, sums.Length),
+                    slices[i + 1].Values.Span.Slice(first, sums.Length),
+                    slices[i + 2].Values.Span.Slice(first, sums.Length),
+                    slices[i + 3].Values.Span.Slice(first, sums.Length),
+                    factors
+                );
+            }
+            for (; i < slices.Length; i++)
+                FixedPointKernels.Add(
+                    sums,
+                    slices[i].Values.Span.Slice(first, sums.Length),
+                    slices[i].Coefficient * unit
+                );
+            offset += sums.Length;
+            first += sums.Length;
+            count -= sums.Length;
+        }
+    }
+
+    /// <summary>The sums from an element on, at most to the end of its window.</summary>
+    private Span<long> Part(long offset, int most)
+    {
+        var window = offset / RoundWindow.Elements;
+        var (begin, count) = RoundWindow.At(window, Elements);
+        if (!_begun[window])
+        {
+            _memory.Slice(begin, count).Clear();
+            _begun[window] = true;
+        }
+        return _memory.Slice(offset, (int)Math.Min(most, begin + count - offset));
+    }
+
+    private void Check(long offset, int count)
+    {
+        ObjectDisposedException.ThrowIf(_memory.IsClosed, this);
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(offset, Elements - count);
+    }
+}

@@ -1,0 +1,104 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+using OrleansMl.Updates.Codecs;
+
+namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
+
+/// <summary>
+/// Measures an update in one pass. The squares go into eight sums by their place, which are then added in a fixed order, for each
+/// window (<see cref="RoundWindow"/>) alone: vectors of any width, plain code, memory and file give the same bits. A square of a
+/// 32-bit float is exact in 64 bits, so that it doesn't matter whether it is fused with its addition.
+/// </summary>
+public static class UpdateStatistics
+{
+    private const int Lanes = 8;
+    private const int MagnitudeBits = int.MaxValue;
+
+    /// <summary>The bits of infinity: magnitudes from here on aren't finite.</summary>
+    private const int InfinityBits = 0x7F80_0000;
+
+    /// <summary>Measures a whole update.</summary>
+    public static VectorStatistics Of(ReadOnlySpan<float> values)
+    {
+        var figures = new VectorStatistics(Finite: true, 0, 0);
+        for (; values.Length > 0; values = values[Math.Min(RoundWindow.Elements, values.Length)..])
+            figures = Join(
+                figures,
+                OfWindow(values[..Math.Min(RoundWindow.Elements, values.Length)])
+            );
+        return figures;
+    }
+
+    /// <summary>Measures a set of an update, window by window.</summary>
+    /// <param name="file">Checked as to its shapes.</param>
+    /// <param name="set">0: the changes of the weights. 1: those of SCAFFOLD's control.</param>
+    public static VectorStatistics Of(UpdateFile file, int set)
+    {
+        ArgumentNullException.ThrowIfNull(file);
+        if (file.TryGetFloats(set, out var floats))
+            return Of(floats.Span);
+        var elements = file.Layout.Elements;
+        var figures = new VectorStatistics(Finite: true, 0, 0);
+        var values = new float[Math.Min(RoundWindow.Elements, elements)];
+        for (long window = 0; window < RoundWindow.Count(elements); window++)
+        {
+            var (offset, count) = RoundWindow.At(window, elements);
+            file.Read(set, offset, values.AsSpan(0, count));
+            figures = Join(figures, OfWindow(values.AsSpan(0, count)));
+        }
+        return figures;
+    }
+
+    /// <summary>What <see cref="OfWindow"/> has to equal.</summary>
+    internal static VectorStatistics OfWindowPlainly(ReadOnlySpan<float> values)
+    {
+        Span<double> sums = stackalloc double[Lanes];
+        sums.Clear();
+        return Finish(sums, 0, values);
+    }
+
+    private static VectorStatistics OfWindow(ReadOnlySpan<float> values)
+    {
+        if (!Vector256.IsHardwareAccelerated)
+            return OfWindowPlainly(values);
+        var low = Vector256<double>.Zero;
+        var high = Vector256<double>.Zero;
+        var largest = Vector256<int>.Zero;
+        ref var value = ref MemoryMarshal.GetReference(values);
+        var i = 0;
+        for (; i <= values.Length - Lanes; i += Lanes)
+        {
+            var eight = Vector256.LoadUnsafe(ref value, (nuint)i);
+            largest = Vector256.Max(largest, eight.AsInt32() & Vector256.Create(MagnitudeBits));
+            var (first, second) = Vector256.Widen(eight);
+            low += first * first;
+            high += second * second;
+        }
+        Span<double> sums = stackalloc double[Lanes];
+        low.CopyTo(sums);
+        high.CopyTo(sums[4..]);
+        var most = 0;
+        for (var lane = 0; lane < Lanes; lane++)
+            most = Math.Max(most, largest[lane]);
+        return Finish(sums, most, values[i..]);
+    }
+
+    private static VectorStatistics Finish(Span<double> sums, int largest, ReadOnlySpan<float> rest)
+    {
+        for (var i = 0; i < rest.Length; i++)
+        {
+            double value = rest[i];
+            sums[i % Lanes] += value * value;
+            largest = Math.Max(largest, BitConverter.SingleToInt32Bits(rest[i]) & MagnitudeBits);
+        }
+        return new VectorStatistics(
+            largest < InfinityBits,
+            BitConverter.Int32BitsToSingle(largest),
+            ((sums[0] + sums[1]) + (sums[2] + sums[3]))
+                + ((sums[4] + sums[5]) + (sums[6] + sums[7]))
+        );
+    }
+
+    private static VectorStatistics Join(VectorStatistics a, VectorStatistics b) =>
+        new(a.Finite && b.Finite, Math.Max(a.Largest, b.Largest), a.SquaredNorm + b.SquaredNorm);
+}

@@ -1,0 +1,103 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+
+namespace OrleansMl.Core.Federated.Rounds.Robust;
+
+/// <summary>
+/// Sorts 16 columns of a tile at once. A tile is row-major, rows × 16; a row is an update, a column a coordinate.
+/// </summary>
+/// <remarks>
+/// Merge exchange (Batcher 1968; Knuth, volume 3, 5.2.2, algorithm M): which rows are compared doesn't depend on the values, so
+/// that a comparison is a minimum and a maximum of whole vectors. Floats are sorted as integers of the same order: that is a total
+/// order (−0 before +0, NaN outside of the infinities), the same on every processor, where its minimum of floats isn't.
+/// </remarks>
+internal static class ColumnSort
+{
+    /// <summary>Columns of a tile: with 100 rows it takes 6.4 KB, a fifth of a core's nearest cache.</summary>
+    public const int Columns = 16;
+
+    private const int Half = Columns / 2;
+
+    /// <summary>Takes 16 neighbouring coordinates of every row into a tile.</summary>
+    /// <param name="rows">Row-major; its stride is <paramref name="stride"/>.</param>
+    /// <param name="stride">Floats from a row's begin to the next one's.</param>
+    /// <param name="column">The first coordinate; at least 16 follow in a row.</param>
+    /// <param name="tile">Rows × 16.</param>
+    public static void Load(ReadOnlySpan<float> rows, int stride, int column, Span<int> tile)
+    {
+        var count = tile.Length / Columns;
+        if (
+            column < 0
+            || column + Columns > stride
+            || (long)count * stride > rows.Length
+            || count * Columns != tile.Length
+        )
+            throw new ArgumentOutOfRangeException(
+                nameof(column),
+                $"The block of {count} rows at column {column} is out of range: the buffer has {rows.Length} floats, with {stride} floats per row."
+            );
+        ref var source = ref Unsafe.As<float, int>(ref MemoryMarshal.GetReference(rows));
+        ref var target = ref MemoryMarshal.GetReference(tile);
+        for (var row = 0; row < count; row++)
+        {
+            ref var from = ref Unsafe.Add(ref source, ((nint)row * stride) + column);
+            ref var to = ref Unsafe.Add(ref target, row * Columns);
+            Turn(Vector256.LoadUnsafe(ref from)).StoreUnsafe(ref to);
+            Turn(Vector256.LoadUnsafe(ref from, Half)).StoreUnsafe(ref to, Half);
+        }
+    }
+
+    /// <summary>Sorts every column, the smallest value first.</summary>
+    public static void Sort(Span<int> tile)
+    {
+        var rows = tile.Length / Columns;
+        ref var first = ref MemoryMarshal.GetReference(tile);
+        var top = 1;
+        while (top * 2 < rows)
+            top *= 2;
+        for (var p = rows < 2 ? 0 : top; p > 0; p /= 2)
+        {
+            var (q, remainder, distance) = (top, 0, p);
+            while (true)
+            {
+                // The algorithm's condition (i & p) == r holds for runs of p rows, 2p apart.
+                for (var run = remainder; run < rows - distance; run += 2 * p)
+                    Exchange(ref first, run, Math.Min(run + p, rows - distance), distance);
+                if (q == p)
+                    break;
+                (distance, q, remainder) = (q - p, q / 2, p);
+            }
+        }
+    }
+
+    /// <summary>Eight values of a row of a sorted tile: half 0 has columns 0 to 7, half 1 the others.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector256<float> Values(ReadOnlySpan<int> tile, int row, int half) =>
+        Turn(Vector256.Create(tile.Slice((row * Columns) + (half * Half), Half))).AsSingle();
+
+    // Its own inverse: the order of negative floats is that of their bits turned round.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<int> Turn(Vector256<int> bits) =>
+        bits ^ ((bits >> 31) & Vector256.Create(int.MaxValue));
+
+    private static void Exchange(ref int first, int from, int to, int distance)
+    {
+        for (var row = from; row < to; row++)
+        {
+            ref var low = ref Unsafe.Add(ref first, row * Columns);
+            ref var high = ref Unsafe.Add(ref low, distance * Columns);
+            Exchange(ref low, ref high);
+            Exchange(ref Unsafe.Add(ref low, Half), ref Unsafe.Add(ref high, Half));
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Exchange(ref int low, ref int high)
+    {
+        var a = Vector256.LoadUnsafe(ref low);
+        var b = Vector256.LoadUnsafe(ref high);
+        Vector256.Min(a, b).StoreUnsafe(ref low);
+        Vector256.Max(a, b).StoreUnsafe(ref high);
+    }
+}

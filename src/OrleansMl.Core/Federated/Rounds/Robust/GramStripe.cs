@@ -1,0 +1,213 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+
+namespace OrleansMl.Core.Federated.Rounds.Robust;
+
+/// <summary>
+/// The products of all pairs of updates over a stripe of coordinates, by one thread. It goes on in slices of 512 coordinates, which
+/// all updates have in its cache as 64-bit floats.
+/// </summary>
+internal sealed class GramStripe
+{
+    /// <summary>Coordinates worked on at a time.</summary>
+    public const int Slice = 512;
+
+    /// <summary>What is read of the updates at a time, in bytes: 4,096 coordinates of 100 updates.</summary>
+    private const int WindowBytes = 2 << 20;
+    private const int LargestWindow = 32 * Slice;
+
+    private const int Rows = 4;
+    private const int Columns = 3;
+
+    /// <summary>Updates that are multiplied with as many others before the next: both stay near.</summary>
+    private const int Block = 24;
+
+    private readonly int _count;
+    private readonly Scratch _scratch;
+
+    private GramStripe(int count, Scratch scratch)
+    {
+        _count = count;
+        _scratch = scratch;
+        Products = new double[Pairs(count)];
+        Fingerprints = new Fingerprint[count];
+    }
+
+    /// <summary>Of update i with j, at most i, at <c>Pairs(i) + j</c>.</summary>
+    public double[] Products { get; }
+
+    /// <summary>Of each update's part.</summary>
+    public Fingerprint[] Fingerprints { get; }
+
+    /// <summary>Pairs among some updates, each with itself included.</summary>
+    public static long Pairs(int count) => (long)count * (count + 1) / 2;
+
+    /// <summary>Multiplies.</summary>
+    /// <param name="updates">All of them.</param>
+    /// <param name="begin">The stripe's first coordinate.</param>
+    /// <param name="end">The one after its last.</param>
+    /// <param name="scratch">Nobody else's meanwhile.</param>
+    /// <param name="cancellationToken">Ends it between two windows.</param>
+    public static GramStripe Of(
+        IUpdateWindows updates,
+        long begin,
+        long end,
+        Scratch scratch,
+        CancellationToken cancellationToken
+    )
+    {
+        var stripe = new GramStripe(updates.Count, scratch);
+        var (values, window) = (scratch.Values, scratch.Window);
+        for (; begin < end; begin += window)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var length = (int)Math.Min(window, end - begin);
+            for (var update = 0; update < updates.Count; update++)
+            {
+                var row = values.AsSpan(update * window, window);
+                updates.Read(update, begin, row[..length]);
+                row[length..].Clear();
+                stripe.Fingerprints[update].Add(row);
+            }
+            for (var slice = 0; slice < length; slice += Slice)
+                stripe.Add(slice);
+        }
+        return stripe;
+    }
+
+    private void Add(int slice)
+    {
+        for (var update = 0; update < _count; update++)
+            Widen(
+                _scratch.Values.AsSpan((update * _scratch.Window) + slice, Slice),
+                _scratch.Panel.AsSpan(update * Slice, Slice)
+            );
+        for (var row = 0; row < _count; row += Block)
+        for (var column = 0; column <= row; column += Block)
+            Multiply(row, column);
+    }
+
+    private static void Widen(ReadOnlySpan<float> from, Span<double> to)
+    {
+        for (var i = 0; i < Slice; i += Vector256<float>.Count)
+        {
+            var (low, high) = Vector256.Widen(Vector256.Create(from[i..]));
+            low.CopyTo(to[i..]);
+            high.CopyTo(to[(i + Vector256<double>.Count)..]);
+        }
+    }
+
+    /// <summary>Adds the slice's part to the products of a block of updates with another.</summary>
+    private void Multiply(int row, int column)
+    {
+        Span<double> sums = stackalloc double[Rows * Columns];
+        var lastRow = Math.Min(row + Block, _count);
+        for (var i = row; i < lastRow; i += Rows)
+        for (var j = column; j < column + Block && j < Math.Min(i + Rows, _count); j += Columns)
+        {
+            Multiply(ref _scratch.Panel[i * Slice], ref _scratch.Panel[j * Slice], sums);
+            for (var r = i; r < Math.Min(i + Rows, _count); r++)
+            {
+                var products = Products.AsSpan((int)Pairs(r), r + 1);
+                for (var c = j; c < Math.Min(j + Columns, r + 1); c++)
+                    products[c] += sums[((r - i) * Columns) + c - j];
+            }
+        }
+    }
+
+    /// <summary>Four updates with three others over a slice: twelve running sums, which is what the processor's registers hold.</summary>
+    private static void Multiply(ref double a, ref double b, Span<double> sums)
+    {
+        Vector256<double> s00 = default,
+            s01 = default,
+            s02 = default,
+            s10 = default,
+            s11 = default,
+            s12 = default,
+            s20 = default,
+            s21 = default,
+            s22 = default,
+            s30 = default,
+            s31 = default,
+            s32 = default;
+        for (nuint k = 0; k < Slice; k += (nuint)Vector256<double>.Count)
+        {
+            var x = Vector256.LoadUnsafe(ref b, k);
+            var y = Vector256.LoadUnsafe(ref b, k + Slice);
+            var z = Vector256.LoadUnsafe(ref b, k + (2 * Slice));
+            var row = Vector256.LoadUnsafe(ref a, k);
+            s00 = AddProduct(s00, row, x);
+            s01 = AddProduct(s01, row, y);
+            s02 = AddProduct(s02, row, z);
+            row = Vector256.LoadUnsafe(ref a, k + Slice);
+            s10 = AddProduct(s10, row, x);
+            s11 = AddProduct(s11, row, y);
+            s12 = AddProduct(s12, row, z);
+            row = Vector256.LoadUnsafe(ref a, k + (2 * Slice));
+            s20 = AddProduct(s20, row, x);
+            s21 = AddProduct(s21, row, y);
+            s22 = AddProduct(s22, row, z);
+            row = Vector256.LoadUnsafe(ref a, k + (3 * Slice));
+            s30 = AddProduct(s30, row, x);
+            s31 = AddProduct(s31, row, y);
+            s32 = AddProduct(s32, row, z);
+        }
+        Store(s00, s01, s02, sums);
+        Store(s10, s11, s12, sums[Columns..]);
+        Store(s20, s21, s22, sums[(2 * Columns)..]);
+        Store(s30, s31, s32, sums[(3 * Columns)..]);
+    }
+
+    // With or without a fused instruction the bits are the same: a product of two 32-bit floats is exact in 64 bits.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<double> AddProduct(
+        Vector256<double> sum,
+        Vector256<double> a,
+        Vector256<double> b
+    ) => Vector256.MultiplyAddEstimate(a, b, sum);
+
+    private static void Store(
+        Vector256<double> first,
+        Vector256<double> second,
+        Vector256<double> third,
+        Span<double> sums
+    )
+    {
+        sums[0] = Sum(first);
+        sums[1] = Sum(second);
+        sums[2] = Sum(third);
+    }
+
+    // Written out, because the order in which Vector256.Sum adds is the processor's.
+    private static double Sum(Vector256<double> lanes)
+    {
+        var pairs = lanes.GetLower() + lanes.GetUpper();
+        return pairs[0] + pairs[1];
+    }
+
+    /// <summary>A thread's memory, for one stripe after another.</summary>
+    public sealed class Scratch
+    {
+        /// <summary>Takes it.</summary>
+        /// <param name="count">Updates.</param>
+        /// <param name="length">Coordinates of the longest stripe.</param>
+        public Scratch(int count, long length)
+        {
+            var fitting = WindowBytes / sizeof(float) / count / Slice * Slice;
+            var needed = (length + Slice - 1) / Slice * Slice;
+            Window = (int)Math.Min(needed, Math.Clamp(fitting, Slice, LargestWindow));
+            Values = new float[(long)Window * count];
+            // Whole groups of rows and of columns can be read; what the last ones have too much is never stored.
+            Panel = new double[(long)(count + Rows) * Slice];
+        }
+
+        /// <summary>Coordinates read at a time.</summary>
+        public int Window { get; }
+
+        /// <summary>Updates × <see cref="Window"/>.</summary>
+        public float[] Values { get; }
+
+        /// <summary>Updates × <see cref="Slice"/>.</summary>
+        public double[] Panel { get; }
+    }
+}

@@ -1,0 +1,81 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.Federated.Rounds.Robust;
+
+/// <summary>The rules by their names in a job's <c>aggregation</c>.</summary>
+public static class RobustRules
+{
+    /// <summary>The name of the plain mean, which is summed as the updates come and needs no rule.</summary>
+    public const string Mean = "mean";
+
+    private const string Share = "share";
+    private const string Byzantine = "byzantine";
+    private const string Keep = "keep";
+
+    /// <summary>The rules' names.</summary>
+    internal static IReadOnlyList<string> Names =>
+        Declarations.Of(typeof(AggregationParameters)).Words;
+
+    /// <summary>A job's rule, or null for the plain mean.</summary>
+    /// <param name="spec">Its name and parameters.</param>
+    /// <exception cref="InvalidInputException">The rule is unknown, or a parameter is missing or out of its range.</exception>
+    public static IRobustRule? Create(AggregationSpec spec)
+    {
+        ArgumentNullException.ThrowIfNull(spec);
+        return spec.Rule switch
+        {
+            Mean => null,
+            Median.Name => new Median(),
+            TrimmedMean.Name => new TrimmedMean(spec.Parameters.GetValueOrDefault(Share, 0.1)),
+            Krum.Name => new Krum(Whole(spec, Byzantine, 0)),
+            Krum.SeveralName => Krum.Several(Whole(spec, Byzantine, 0), Whole(spec, Keep, 1)),
+            Bulyan.Name => new Bulyan(Whole(spec, Byzantine, 0)),
+            GeometricMedian.Name => new GeometricMedian(),
+            _ => throw new InvalidInputException(
+                $"aggregation.rule: unknown rule '{spec.Rule}'; expected one of {string.Join(", ", Names)}."
+            ),
+        };
+    }
+
+    /// <summary>Refuses a rule that a round's fewest updates can't satisfy, before the first round.</summary>
+    /// <param name="spec">The rule.</param>
+    /// <param name="quorum">Updates with which a round counts.</param>
+    /// <exception cref="InvalidInputException">As for <see cref="Create"/>, or there are too few; the message says how many are needed.</exception>
+    public static void CheckQuorum(AggregationSpec spec, int quorum)
+    {
+        var rule = Create(spec);
+        var byzantine = (int)spec.Parameters.GetValueOrDefault(Byzantine, 0);
+        if (rule is not null && FindLack(rule, spec.Rule, byzantine, quorum) is { } lack)
+            throw new InvalidInputException($"cohort.quorum: {lack}");
+    }
+
+    /// <summary>Refuses to combine fewer updates than a rule's promise needs.</summary>
+    /// <exception cref="InvalidOperationException">There are fewer; the message says how many are needed.</exception>
+    internal static void Check(IRobustRule rule, string name, int byzantine, IUpdateWindows updates)
+    {
+        ArgumentNullException.ThrowIfNull(updates);
+        if (FindLack(rule, name, byzantine, updates.Count) is { } lack)
+            throw new InvalidOperationException(lack);
+    }
+
+    private static string? FindLack(IRobustRule rule, string name, int byzantine, int updates)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(byzantine);
+        var least = rule.Least(byzantine);
+        return updates >= least
+            ? null
+            : $"{name} needs at least {least} updates to tolerate {byzantine} Byzantine updates, got {updates}; raise the quorum or lower aggregation.byzantine.";
+    }
+
+    private static int Whole(AggregationSpec spec, string key, int least) =>
+        spec.Parameters.TryGetValue(key, out var value)
+        && value >= least
+        && value <= 1_000_000
+        && value == Math.Floor(value)
+            ? (int)value
+            : throw new InvalidInputException(
+                $"aggregation.{key}: the rule '{spec.Rule}' requires an integer from {least} to 1,000,000, got {(spec.Parameters.ContainsKey(key) ? value : "none")}."
+            );
+}

@@ -1,0 +1,91 @@
+using System.Collections.Concurrent;
+using System.Numerics;
+
+namespace OrleansMl.Core.Federated.Rounds.Robust;
+
+/// <summary>
+/// The walk of the rules that look at each coordinate alone: windows of coordinates are read from all updates, sorted column by
+/// column, and reduced to a value each. A window belongs to one thread, so that threads share nothing.
+/// </summary>
+internal static class SortedColumns
+{
+    /// <summary>
+    /// What a thread keeps of the updates at a time, in bytes: 4,096 coordinates of 100 updates. Larger windows leave the cache,
+    /// smaller ones cost more reads.
+    /// </summary>
+    private const int WindowBytes = 2 << 20;
+
+    private const int LeastWindow = 256;
+    private const int LargestWindow = 16_384;
+
+    /// <summary>Makes the values of 16 coordinates from their sorted columns.</summary>
+    /// <param name="sorted">Rows × 16; see <see cref="ColumnSort.Values"/>.</param>
+    /// <param name="rows">Updates.</param>
+    /// <param name="results">16.</param>
+    public delegate void Reduction(ReadOnlySpan<int> sorted, int rows, Span<double> results);
+
+    /// <summary>Walks over all coordinates.</summary>
+    /// <param name="updates">What is combined.</param>
+    /// <param name="chosen">The numbers of the updates that count, at least one.</param>
+    /// <param name="reduce">Called on the workers' threads.</param>
+    /// <param name="sink">Gets every coordinate once.</param>
+    /// <param name="workers">Do the work.</param>
+    /// <param name="cancellationToken">Ends the walk between windows.</param>
+    public static void Combine(
+        IUpdateWindows updates,
+        IReadOnlyList<int> chosen,
+        Reduction reduce,
+        IWindowSink sink,
+        IWorkers workers,
+        CancellationToken cancellationToken
+    )
+    {
+        var window = Window(chosen.Count, updates.Elements);
+        var idle = new ConcurrentBag<Scratch>();
+        workers.ForEach(
+            (updates.Elements + window - 1) / window,
+            number =>
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (!idle.TryTake(out var scratch))
+                    scratch = new Scratch(chosen.Count, window);
+                var offset = number * window;
+                var length = (int)Math.Min(window, updates.Elements - offset);
+                for (var row = 0; row < chosen.Count; row++)
+                    updates.Read(chosen[row], offset, scratch.Values.AsSpan(row * window, length));
+                // The last tile may go over the window's end: what it makes of old values there isn't written.
+                for (var column = 0; column < length; column += ColumnSort.Columns)
+                {
+                    ColumnSort.Load(scratch.Values, window, column, scratch.Tile);
+                    ColumnSort.Sort(scratch.Tile);
+                    reduce(
+                        scratch.Tile,
+                        chosen.Count,
+                        scratch.Results.AsSpan(column, ColumnSort.Columns)
+                    );
+                }
+                sink.Write(offset, scratch.Results.AsSpan(0, length));
+                idle.Add(scratch);
+            }
+        );
+    }
+
+    /// <summary>Coordinates read at a time: a power of two, so a multiple of a tile's columns.</summary>
+    private static int Window(int updates, long elements)
+    {
+        var fitting = (int)
+            Math.Clamp(WindowBytes / sizeof(float) / updates, LeastWindow, LargestWindow);
+        var needed = (int)Math.Clamp(elements, ColumnSort.Columns, LargestWindow);
+        return Math.Min(
+            1 << BitOperations.Log2((uint)fitting),
+            (int)BitOperations.RoundUpToPowerOf2((uint)needed)
+        );
+    }
+
+    private sealed class Scratch(int updates, int window)
+    {
+        public float[] Values { get; } = new float[(long)updates * window];
+        public int[] Tile { get; } = new int[updates * ColumnSort.Columns];
+        public double[] Results { get; } = new double[window];
+    }
+}

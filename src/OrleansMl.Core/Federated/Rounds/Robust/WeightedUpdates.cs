@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using System.Runtime.Intrinsics;
+
+namespace OrleansMl.Core.Federated.Rounds.Robust;
+
+/// <summary>Writes a weighted sum of some updates, window by window.</summary>
+internal static class WeightedUpdates
+{
+    /// <summary>Coordinates a thread works on at a time: 192 KiB, which stay in its cache while update after update is added.</summary>
+    private const int Window = 16_384;
+
+    /// <summary>Sums.</summary>
+    /// <param name="updates">Read once, those of the parts alone.</param>
+    /// <param name="parts">Numbers and weights, added in this order.</param>
+    /// <param name="sink">Gets every coordinate once.</param>
+    /// <param name="workers">Do the work.</param>
+    /// <param name="cancellationToken">Ends it between two windows.</param>
+    public static void Combine(
+        IUpdateWindows updates,
+        IReadOnlyList<(int Update, double Weight)> parts,
+        IWindowSink sink,
+        IWorkers workers,
+        CancellationToken cancellationToken
+    )
+    {
+        var window = (int)Math.Min(Window, (updates.Elements + 7) / 8 * 8);
+        var idle = new ConcurrentBag<(float[] Values, double[] Sums)>();
+        workers.ForEach(
+            (updates.Elements + Window - 1) / Window,
+            number =>
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (!idle.TryTake(out var scratch))
+                    scratch = (new float[window], new double[window]);
+                var offset = number * Window;
+                var length = (int)Math.Min(Window, updates.Elements - offset);
+                scratch.Sums.AsSpan().Clear();
+                foreach (var (update, weight) in parts)
+                {
+                    updates.Read(update, offset, scratch.Values.AsSpan(0, length));
+                    Add(scratch.Sums, scratch.Values, weight);
+                }
+                sink.Write(offset, scratch.Sums.AsSpan(0, length));
+                idle.Add(scratch);
+            }
+        );
+    }
+
+    /// <summary>Adds to each sum its value times the weight; both have the same length, a multiple of 8.</summary>
+    private static void Add(Span<double> sums, ReadOnlySpan<float> values, double weight)
+    {
+        // A product and a sum, never fused: the same bits on processors with and without the fused instruction.
+        var factor = Vector256.Create(weight);
+        for (var i = 0; i < values.Length; i += Vector256<float>.Count)
+        {
+            var (low, high) = Vector256.Widen(Vector256.Create(values[i..]));
+            var first = sums.Slice(i, Vector256<double>.Count);
+            var second = sums.Slice(i + Vector256<double>.Count, Vector256<double>.Count);
+            (Vector256.Create<double>(first) + (low * factor)).CopyTo(first);
+            (Vector256.Create<double>(second) + (high * factor)).CopyTo(second);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+namespace OrleansMl.Core.Federated.Rounds.Strategies;
+
+/// <summary><c>v ← βv + Δ; w += ηv</c> (FedAvgM: Hsu, Qi and Brown 2019, section 4.3), or Nesterov's <c>w += η(βv + Δ)</c>, as slots that train together take it (DiLoCo: Douillard et al. 2023).</summary>
+/// <param name="learningRate">η.</param>
+/// <param name="momentum">β.</param>
+/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+/// <param name="nesterov">Whether the step looks ahead.</param>
+public sealed class FedAvgMomentum(
+    double learningRate,
+    double momentum,
+    int mostExamples,
+    bool nesterov = false
+) : MeanStrategy(mostExamples)
+{
+    /// <summary>Its name in a configuration.</summary>
+    public const string Type = "fedavgm";
+
+    /// <inheritdoc/>
+    public override string Name => Type;
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<StrategySlot> Slots { get; } = [new("momentum")];
+
+    /// <inheritdoc/>
+    public override void Apply(in StrategyWindow window)
+    {
+        var velocity = window.Slots[0];
+        for (var i = 0; i < velocity.Length; i++)
+            velocity[i] = (momentum * velocity[i]) + window.Delta[i];
+        if (!nesterov)
+        {
+            FedAvg.Step(window.Weights, velocity, learningRate);
+            return;
+        }
+        for (var i = 0; i < velocity.Length; i++)
+            window.Weights[i] = (float)(
+                window.Weights[i] + (learningRate * ((momentum * velocity[i]) + window.Delta[i]))
+            );
+    }
+}

@@ -1,0 +1,38 @@
+namespace OrleansMl.Core.Federated.Rounds.Strategies;
+
+/// <summary>
+/// Takes each update per step, so that devices that made more of them don't pull the model towards their own optimum:
+/// <c>w += τ Σ pₖ Δₖ/aₖ</c>, with aₖ local steps of plain SGD, pₖ the share of examples and τ = Σ pₖaₖ (Wang et al. 2020, equation 7).
+/// </summary>
+/// <param name="learningRate">Multiplies the step; 1 in the paper.</param>
+/// <param name="mostExamples">An update weighs at most as much as one of so many.</param>
+public sealed class FedNova(double learningRate, int mostExamples) : MeanStrategy(mostExamples)
+{
+    /// <summary>Its name in a configuration.</summary>
+    public const string Type = "fednova";
+
+    /// <inheritdoc/>
+    public override string Name => Type;
+
+    /// <inheritdoc/>
+    public override Contribution Weigh(UpdateFacts facts, int staleness)
+    {
+        var weight = Weight(facts);
+        return facts.Steps >= 1
+            ? new(weight / facts.Steps, A: weight, B: weight * facts.Steps)
+            : throw new InvalidDataException(
+                $"The update reports {facts.Steps} training steps; {Type} expects at least 1."
+            );
+    }
+
+    /// <inheritdoc/>
+    public override double Factor(int set, RoundTotals totals)
+    {
+        ArgumentNullException.ThrowIfNull(totals);
+        return totals.B / totals.A / totals.A;
+    }
+
+    /// <inheritdoc/>
+    public override void Apply(in StrategyWindow window) =>
+        FedAvg.Step(window.Weights, window.Delta, learningRate);
+}

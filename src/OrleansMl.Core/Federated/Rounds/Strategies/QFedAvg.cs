@@ -1,0 +1,54 @@
+namespace OrleansMl.Core.Federated.Rounds.Strategies;
+
+/// <summary>
+/// Weighs devices by their loss, so that the model serves them more evenly: <c>w −= Σ Δ'ₖ / Σ hₖ</c> with
+/// <c>Δ'ₖ = Fₖ^q L(w − wₖ)</c> and <c>hₖ = qFₖ^(q−1)‖L(w − wₖ)‖² + LFₖ^q</c>, Fₖ the loss before training and L one over the devices'
+/// learning rate (Li et al. 2020, "Fair Resource Allocation in Federated Learning", Algorithm 2).
+/// </summary>
+/// <param name="q">0: all alike; the larger, the more do high losses count.</param>
+/// <param name="smoothness">L.</param>
+/// <param name="mostLoss">A higher loss counts as this one: it bounds what one device can weigh.</param>
+public sealed class QFedAvg(double q, double smoothness, double mostLoss) : IServerStrategy
+{
+    /// <summary>Its name in a configuration.</summary>
+    public const string Type = "qfedavg";
+
+    /// <summary>Keeps the power of a loss of 0 finite, as the authors' own code does.</summary>
+    private const double LeastLoss = 1e-10;
+
+    /// <inheritdoc/>
+    public string Name => Type;
+
+    /// <inheritdoc/>
+    public int Sums => 1;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<StrategySlot> Slots => [];
+
+    /// <inheritdoc/>
+    public double MaxCoefficient => Math.Pow(mostLoss + LeastLoss, q) * smoothness;
+
+    /// <inheritdoc/>
+    public Contribution Weigh(UpdateFacts facts, int staleness)
+    {
+        ArgumentNullException.ThrowIfNull(facts);
+        if (!(facts.Loss >= 0))
+            throw new InvalidDataException(
+                $"The update reports a loss of {facts.Loss}, but {Type} requires a loss of at least 0. Report the loss measured before training."
+            );
+        var loss = Math.Min(facts.Loss, mostLoss) + LeastLoss;
+        var coefficient = Math.Pow(loss, q) * smoothness;
+        var length = smoothness * facts.Norm;
+        return new(coefficient, A: (q * Math.Pow(loss, q - 1) * length * length) + coefficient);
+    }
+
+    /// <inheritdoc/>
+    public double Factor(int set, RoundTotals totals)
+    {
+        ArgumentNullException.ThrowIfNull(totals);
+        return 1 / totals.A;
+    }
+
+    /// <inheritdoc/>
+    public void Apply(in StrategyWindow window) => FedAvg.Step(window.Weights, window.Delta, 1);
+}

@@ -1,0 +1,62 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.Federated.Rounds.Strategies;
+
+/// <summary>The server strategies by their names in a job's configuration.</summary>
+public static class ServerStrategies
+{
+    private const string LearningRate = "learning_rate";
+    private const string Momentum = "momentum";
+    private const string Beta1 = "beta1";
+    private const string Beta2 = "beta2";
+    private const string Tau = "tau";
+    private const string BiasCorrection = "bias_correction";
+    private const string Fairness = "q";
+    private const string MostLoss = "max_loss";
+
+    /// <summary>FedProx's key: goes into <see cref="LocalWork.Proximal"/>.</summary>
+    internal const string Proximal = "proximal";
+
+    /// <summary>FedBuff's key: an update whose base is more versions old is refused when it comes.</summary>
+    internal const string MaxStaleness = "max_staleness";
+
+    /// <summary>The types' names.</summary>
+    internal static IReadOnlyList<string> Types =>
+        Declarations.Of(typeof(StrategyParameters)).Words;
+
+    /// <summary>A job's strategy.</summary>
+    /// <param name="spec">Its type and parameters; one that is missing has its default.</param>
+    /// <param name="work">What its devices do.</param>
+    /// <exception cref="ArgumentException">The type is unknown.</exception>
+    public static IServerStrategy Create(StrategySpec spec, LocalWork work)
+    {
+        ArgumentNullException.ThrowIfNull(spec);
+        ArgumentNullException.ThrowIfNull(work);
+        var most = work.MaxExamples;
+        return spec.Type switch
+        {
+            FedAvg.Type or FedAvg.ProximalType => new FedAvg(Get(LearningRate), most, spec.Type),
+            FedAvgMomentum.Type => new FedAvgMomentum(Get(LearningRate), Get(Momentum), most),
+            FedAdagrad.Type => new FedAdagrad(Get(LearningRate), Get(Tau), most),
+            FedAdam.Type => new FedAdam(Rates(), most),
+            FedYogi.Type => new FedYogi(Rates(), most),
+            Scaffold.Type => new Scaffold(Get(LearningRate)),
+            FedNova.Type => new FedNova(Get(LearningRate), most),
+            QFedAvg.Type => new QFedAvg(Get(Fairness), 1 / work.LearningRate, Get(MostLoss)),
+            FedBuff.Type => new FedBuff(Get(LearningRate)),
+            _ => throw new ArgumentException(
+                $"Unknown strategy '{spec.Type}'; expected one of {string.Join(", ", Types)}.",
+                nameof(spec)
+            ),
+        };
+
+        AdaptiveRates Rates() =>
+            new(Get(LearningRate), Get(Beta1), Get(Beta2), Get(Tau), Get(BiasCorrection) != 0);
+
+        double Get(string key) =>
+            spec.Parameters.TryGetValue(key, out var value)
+                ? value
+                : Declarations.NumbersOf(new StrategyParameters { Type = spec.Type })[key];
+    }
+}

@@ -1,0 +1,61 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Documents;
+
+namespace OrleansMl.Core.ModelImport;
+
+/// <summary>The files that describe a pretrained model: those of its Hugging Face folder, and a <see cref="PreprocessingDocument"/>.</summary>
+public sealed class ModelConfiguration
+{
+    /// <summary>The name under which the <see cref="PreprocessingDocument"/> is uploaded.</summary>
+    public const string DocumentName = "preprocessing";
+
+    /// <summary>The limit for all files together. The largest common tokenizers have about half of it.</summary>
+    public const int MaxBytes = 64 << 20;
+
+    private readonly IReadOnlyDictionary<string, string> _files;
+
+    /// <summary>Reads the files, given by their paths in the folder.</summary>
+    /// <exception cref="InvalidInputException">A file is invalid.</exception>
+    public ModelConfiguration(IReadOnlyDictionary<string, string> files)
+    {
+        _files = files;
+        Model = Json("config.json");
+        Settings = Document.TryRead<PreprocessingDocument, PreprocessingDocument>(
+            Text(DocumentName) ?? "{}",
+            new DocumentLimits(),
+            (document, _) => document,
+            out var settings,
+            out var errors
+        )
+            ? settings
+            : throw DocumentError.ToException("preprocessing file", errors);
+    }
+
+    internal PreprocessingDocument Settings { get; }
+
+    /// <summary>The content of <c>config.json</c>.</summary>
+    internal ConfigValue Model { get; }
+
+    /// <summary>Returns whether a part of an upload is one of these files.</summary>
+    public static bool Includes(string name) =>
+        name is DocumentName or "vocab.txt" || name.EndsWith(".json", StringComparison.Ordinal);
+
+    internal string? Text(string name) => _files.GetValueOrDefault(name)?.TrimStart('\uFEFF');
+
+    internal ConfigValue Json(string name) => ConfigValue.Parse(name, Text(name));
+
+    /// <summary>Returns the names of the classes in index order; empty if there are none.</summary>
+    internal string[] Labels()
+    {
+        var map = Model["id2label"];
+        var entries = map.Entries().ToLookup(entry => entry.Key, entry => entry.Value.Text());
+        return
+        [
+            .. Enumerable
+                .Range(0, entries.Count)
+                .Select(i =>
+                    entries[$"{i}"].FirstOrDefault() ?? throw map[$"{i}"].Invalid("a class label")
+                ),
+        ];
+    }
+}

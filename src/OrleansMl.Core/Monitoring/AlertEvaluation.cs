@@ -1,0 +1,115 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.Quality;
+
+namespace OrleansMl.Core.Monitoring;
+
+/// <summary>Measures a version's newest closed windows by the policy's rules, and says which alerts that raises and clears.</summary>
+public static class AlertEvaluation
+{
+    /// <summary>Evaluates after a window has closed.</summary>
+    /// <param name="policy">The policy.</param>
+    /// <param name="profile">What was counted by.</param>
+    /// <param name="closed">Closed windows, oldest first; the last is the one that has just closed.</param>
+    /// <param name="standing">The version's alerts that stand.</param>
+    /// <param name="streaks">What <see cref="AlertChanges.Streaks"/> was after the window before.</param>
+    /// <param name="now">When.</param>
+    public static AlertChanges AfterWindow(
+        WatchPolicy policy,
+        VersionProfile profile,
+        IReadOnlyList<WindowCounts> closed,
+        IReadOnlyList<AlertSnapshot> standing,
+        IReadOnlyDictionary<string, int> streaks,
+        DateTimeOffset now
+    )
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        ArgumentNullException.ThrowIfNull(profile);
+        ArgumentNullException.ThrowIfNull(closed);
+        ArgumentNullException.ThrowIfNull(standing);
+        ArgumentNullException.ThrowIfNull(streaks);
+        var judge = new AlertEvaluator(profile.Version.Name, standing, streaks, now);
+        foreach (var rule in policy.Alerts.Where(r => !QualityMeasures.IsQuality(r.Measure)))
+        {
+            var pooled = WatchCounts.Sum(closed.TakeLast(rule.Windows))!;
+            foreach (var (feature, index) in Targets(rule, profile))
+                judge.Judge(
+                    rule,
+                    profile.Version.Version,
+                    feature,
+                    pooled.Rows < rule.MinimumSamples
+                        ? null
+                        : Measure(rule.Measure, profile, pooled, index),
+                    $"{rule.Name}/{feature}",
+                    $"{rule.Name}.{profile.Version.Version}.{pooled.Window}.{index}"
+                );
+        }
+
+        DefaultAlerts.JudgeMissingValues(judge, policy, profile, closed);
+        DefaultAlerts.JudgeDrift(judge, policy, profile, closed);
+        return judge.Changes();
+    }
+
+    /// <summary>Returns the default alerts on missing values that an open window justifies already, so that a broken input is reported in seconds.</summary>
+    /// <param name="policy">The policy.</param>
+    /// <param name="profile">What was counted by.</param>
+    /// <param name="windows">The closed windows, oldest first, followed by the next one to close.</param>
+    /// <param name="standing">The version's active alerts.</param>
+    /// <param name="now">When.</param>
+    public static IReadOnlyList<AlertSnapshot> RaiseEarly(
+        WatchPolicy policy,
+        VersionProfile profile,
+        IReadOnlyList<WindowCounts> windows,
+        IReadOnlyList<AlertSnapshot> standing,
+        DateTimeOffset now
+    )
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        ArgumentNullException.ThrowIfNull(profile);
+        var judge = new AlertEvaluator(
+            profile.Version.Name,
+            standing,
+            new Dictionary<string, int>(),
+            now
+        );
+        DefaultAlerts.JudgeMissingValues(judge, policy, profile, windows);
+        return judge.Changes().Raised;
+    }
+
+    private static IEnumerable<(string? Feature, int Index)> Targets(
+        AlertRule rule,
+        VersionProfile profile
+    )
+    {
+        if (rule.Measure is WatchMeasure.OutlierShare or WatchMeasure.OutOfDistributionShare)
+            return [(null, 0)];
+        return profile
+            .Features.Select((feature, index) => (Feature: (string?)feature.Name, Index: index))
+            .Where(target =>
+                profile.Features[target.Index] is var feature
+                && feature.IsMeasuredBy(rule)
+                && !(DefaultAlerts.IsDrift(rule.Measure) && feature.IsFreeText())
+            );
+    }
+
+    private static double? Measure(
+        WatchMeasure measure,
+        VersionProfile profile,
+        WindowCounts counts,
+        int index
+    )
+    {
+        if (measure == WatchMeasure.OutlierShare)
+            return (double)counts.Outliers / counts.Rows;
+        if (measure == WatchMeasure.OutOfDistributionShare)
+            return WatchMeasures.OutOfDistributionShare(counts);
+
+        var (feature, counted) = (profile.Features[index], counts.Features[index]);
+        if (measure == WatchMeasure.MissingDifference)
+            return WatchMeasures.MissingShare(feature, counted, counts.Rows)
+                - (feature.ExpectedMissing ?? 0);
+        return WatchMeasures.Of(feature, counted).TryGetValue(measure, out var value)
+            ? value
+            : null;
+    }
+}

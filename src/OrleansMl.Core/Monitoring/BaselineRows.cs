@@ -1,0 +1,70 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Explanations;
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Core.Monitoring;
+
+/// <summary>What takes a taken feature's place.</summary>
+internal static class BaselineRows
+{
+    /// <summary>One row of an input, all baseline.</summary>
+    /// <exception cref="InvalidInputException">The mean is asked for, and nothing is known of the training data's.</exception>
+    public static ReadOnlyMemory<byte> Of(
+        InferenceTensor row,
+        ExplanationBaseline baseline,
+        VersionProfile? profile
+    )
+    {
+        var elements = (int)row.Shape.Skip(1).Aggregate(1L, (a, b) => a * b);
+        if (baseline == ExplanationBaseline.Zero)
+            return row.Datatype == TensorDatatypes.Bytes
+                ? new byte[sizeof(uint) * elements]
+                : new byte[row.Data.Length];
+        if (
+            profile?.Packed is { } packed
+            && PackedInputs.Unpack(packed, row) is { Count: > 1 } columns
+        )
+            return PackedInputs
+                .Join(
+                    row.Name,
+                    [
+                        .. columns.Select(column =>
+                            column with
+                            {
+                                Data = Of(column, baseline, profile),
+                            }
+                        ),
+                    ]
+                )
+                .Data;
+
+        var feature = profile?.Features.FirstOrDefault(f => !f.IsOutput && f.Name == row.Name);
+        if (feature is { IsCategory: true, Expected.Count: > 0 })
+            return Category(row, feature.Categories[0], elements);
+        if (feature?.Mean is { } mean)
+            return Number(row, mean / feature.Scale);
+        throw new InvalidInputException(
+            $"explain: the training mean of the input '{row.Name}' is unknown. In the serving policy, set 'watch.reference' to the training dataset. Alternatively, request the baseline 'zero', or import the model with --dataset and --columns."
+        );
+    }
+
+    private static byte[] Category(InferenceTensor row, string category, int elements) =>
+        row.Datatype == TensorDatatypes.Bytes
+            ? TensorValues.OfTexts(Enumerable.Repeat(category, elements))
+            : Number(
+                row,
+                category == "true" ? 1
+                    : category == "false" ? 0
+                    : double.Parse(category)
+            );
+
+    private static byte[] Number(InferenceTensor row, double value)
+    {
+        var data = new byte[row.Data.Length];
+        var size = TensorDatatypes.SizeOf(row.Datatype) ?? 1;
+        for (var at = 0; at < data.Length; at += size)
+            TensorValues.Write(row.Datatype, data.AsSpan(at, size), value, (long)Math.Round(value));
+        return data;
+    }
+}

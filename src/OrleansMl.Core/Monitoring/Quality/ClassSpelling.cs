@@ -1,0 +1,64 @@
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Core.Monitoring.Quality;
+
+/// <summary>Matches a true label to a model's class when the two are spelled differently, such as <c>yes</c> and <c>true</c>.</summary>
+internal static class ClassSpelling
+{
+    /// <summary>Returns the model's spelling of a label, or the label itself if it matches no class of the prediction.</summary>
+    public static string Match(PredictedValue prediction, string label)
+    {
+        if (prediction.Label is not { } predicted || predicted == label)
+            return label;
+        if (prediction.Probabilities is not { } probabilities)
+        {
+            // The other classes are unknown here, and 'N' and 'F' may be two of them.
+            var isSame =
+                (bool.TryParse(predicted, out _) || bool.TryParse(label, out _))
+                && BooleanText.Read(predicted) is not null
+                && BooleanText.Read(predicted) == BooleanText.Read(label);
+            return isSame || WithoutZeroFraction(label) == predicted || IsSameWord(predicted, label)
+                ? predicted
+                : label;
+        }
+
+        if (probabilities.ContainsKey(label))
+            return label;
+        var isComplete = probabilities.Count < PredictedValue.MaxClasses;
+        return Find([.. probabilities.Keys], label, isComplete) ?? label;
+    }
+
+    /// <summary>Returns the class that a label means, or null if there is none. Letter case is ignored if only one class matches.</summary>
+    /// <param name="classes">The model's classes.</param>
+    /// <param name="label">The true label.</param>
+    /// <param name="isComplete">Whether the model has no other classes.</param>
+    public static string? Find(IReadOnlyList<string> classes, string label, bool isComplete = true)
+    {
+        if (classes.Contains(label))
+            return label;
+        if (
+            classes is [var first, var second]
+            && BooleanText.Read(label) is { } value
+            && BooleanText.Read(first) is { } isFirstTrue
+            && BooleanText.Read(second) == !isFirstTrue
+        )
+            return value == isFirstTrue ? first : second;
+
+        var integer = WithoutZeroFraction(label);
+        if (classes.Contains(integer))
+            return integer;
+
+        var matches = classes
+            .Where(name => name.Equals(label, StringComparison.OrdinalIgnoreCase))
+            .ToList();
+        return matches is [var only] && (isComplete || IsSameWord(only, label)) ? only : null;
+    }
+
+    // Where some classes are unknown, 'a' and 'A' may be two of them.
+    private static bool IsSameWord(string name, string label) =>
+        label.Length > 1 && name.Equals(label, StringComparison.OrdinalIgnoreCase);
+
+    // pandas turns 1 into 1.0 in a column with missing values.
+    private static string WithoutZeroFraction(string label) =>
+        label.EndsWith(".0", StringComparison.Ordinal) ? label[..^2] : label;
+}

@@ -1,0 +1,160 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Core.Serving.Traffic;
+
+namespace OrleansMl.Core.Monitoring.Quality;
+
+/// <summary>Says which outcomes are taken, and as what.</summary>
+public static class FeedbackRules
+{
+    /// <summary>The most outcomes at a time.</summary>
+    public const int MaxOutcomes = 1000;
+
+    private const int MaxIdLength = 200;
+    private const int MaxLabelLength = 1_000;
+    private const int MaxRow = 9_999;
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
+
+    /// <summary>Checks outcomes; those that are too late are left out and counted.</summary>
+    /// <exception cref="InvalidInputException">One is wrong; the message has its place.</exception>
+    /// <exception cref="NotFoundException">One is of a version that isn't there.</exception>
+    public static CheckedFeedback Check(
+        IReadOnlyList<OutcomeReport> outcomes,
+        TrafficPolicy policy,
+        long experiment,
+        int latestVersion,
+        DateTimeOffset now
+    )
+    {
+        ArgumentNullException.ThrowIfNull(outcomes);
+        ArgumentNullException.ThrowIfNull(policy);
+        if (outcomes.Count is < 1 or > MaxOutcomes)
+            throw new InvalidInputException(
+                $"outcomes: expected 1 to {MaxOutcomes} outcomes, got {outcomes.Count}."
+            );
+        List<FeedbackEntry> entries = [];
+        List<GroundTruthOutcome> truths = [];
+        var late = 0;
+        var oldest = now - TimeSpan.FromSeconds(policy.FeedbackWindowSeconds);
+        for (var i = 0; i < outcomes.Count; i++)
+        {
+            var entry = Check(outcomes[i], $"outcomes[{i}]", policy, experiment, now);
+            if (entry.Version > latestVersion)
+                throw new NotFoundException(
+                    $"outcomes[{i}]: version {entry.Version} does not exist; the latest is {latestVersion}."
+                );
+            if (entry.PredictedAt < oldest)
+            {
+                late++;
+                continue;
+            }
+            if (outcomes[i].Value is not null)
+                entries.Add(entry);
+            if (Truth(outcomes[i], $"outcomes[{i}]") is { } truth)
+                truths.Add(truth);
+        }
+        return new CheckedFeedback(entries, truths, late);
+    }
+
+    private static FeedbackEntry Check(
+        OutcomeReport? outcome,
+        string place,
+        TrafficPolicy policy,
+        long experiment,
+        DateTimeOffset now
+    )
+    {
+        if (outcome is null)
+            throw new InvalidInputException($"{place}: expected an object, got null.");
+        if (outcome is { Value: null, Label: null, Actual: null })
+            throw new InvalidInputException(
+                $"{place}: expected an outcome in the field 'value', or the ground truth in the field 'label' or 'actual'."
+            );
+        // What is told of quality alone counts for nothing here.
+        var value = outcome.Value ?? 0;
+        if (!double.IsFinite(value))
+            throw new InvalidInputException(
+                $"{place}.value: expected a finite number, got {value}."
+            );
+        if (policy.Outcome == OutcomeKind.Binary && value is not (0 or 1))
+            throw new InvalidInputException(
+                $"{place}.value: expected 0 or 1, got {value}. This model's outcomes are configured as binary. To report other numbers, set the serving policy's traffic.outcome to 'number'."
+            );
+        CheckText(outcome.Id, MaxIdLength, $"{place}.id");
+        if (outcome.Prediction is { IsNone: false } prediction)
+        {
+            if (outcome.Version is { } other && other != prediction.Version)
+                throw new InvalidInputException(
+                    $"{place}: the outcome specifies model version {other}, but prediction {prediction} was made by a different version."
+                );
+            var at = DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds);
+            if (prediction.Experiment > experiment || at > now + ClockSkew)
+                throw new InvalidInputException(
+                    $"{place}.prediction: {prediction} is not a prediction ID from this model. The ID contains an unknown experiment number or a future timestamp. Send the ID exactly as the X-Prediction-Id header returned it."
+                );
+            return new FeedbackEntry(
+                outcome.Id ?? prediction.ToString(),
+                prediction.Version,
+                prediction.Experiment,
+                value,
+                at
+            );
+        }
+        if (outcome is not { Version: { } version, Id: { } id })
+            throw new InvalidInputException(
+                $"{place}: expected a prediction ID in the field 'prediction'. If you have none, specify both 'version' (the model version) and 'id' (a unique ID for this outcome)."
+            );
+        return version >= 1
+            ? new FeedbackEntry(id, version, experiment, value, now)
+            : throw new InvalidInputException(
+                $"{place}.version: expected an integer of at least 1, got {version}."
+            );
+    }
+
+    // PostgreSQL keeps no NUL in texts.
+    private static void CheckText(string? text, int most, string place)
+    {
+        if (
+            text is not null
+            && (
+                text.Length == 0
+                || text.Length > most
+                || text.Contains('\0', StringComparison.Ordinal)
+            )
+        )
+            throw new InvalidInputException(
+                $"{place}: expected 1 to {most} characters without NUL (U+0000), got a string of {text.Length} characters."
+            );
+    }
+
+    private static GroundTruthOutcome? Truth(OutcomeReport outcome, string place)
+    {
+        if (outcome is { Label: null, Actual: null })
+            return null;
+        if (outcome.Prediction is not { IsNone: false } prediction)
+            throw new InvalidInputException(
+                $"{place}: 'label' and 'actual' require the prediction ID (X-Prediction-Id), which links the ground truth to its prediction."
+            );
+        if (outcome is { Label: not null, Actual: not null })
+            throw new InvalidInputException(
+                $"{place}: expected either 'label' or 'actual', not both."
+            );
+        CheckText(outcome.Label, MaxLabelLength, $"{place}.label");
+        if (outcome.Actual is { } actual && !double.IsFinite(actual))
+            throw new InvalidInputException(
+                $"{place}.actual: expected a finite number, got {actual}."
+            );
+        if (outcome.Row is < 0 or > MaxRow)
+            throw new InvalidInputException(
+                $"{place}.row: expected a row index from 0 to {MaxRow}, got {outcome.Row}."
+            );
+        return new GroundTruthOutcome(
+            prediction.ToString(),
+            outcome.Row,
+            prediction.Version,
+            DateTimeOffset.FromUnixTimeMilliseconds(prediction.Milliseconds),
+            outcome.Label,
+            outcome.Actual
+        );
+    }
+}

@@ -1,0 +1,91 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Monitoring;
+
+/// <summary>Finds the data set's column of an input or output: named by the policy, by the training's configuration, or by its own name.</summary>
+internal sealed class ReferenceColumns
+{
+    private readonly DatasetManifest? _manifest;
+    private readonly SplitStatistics? _statistics;
+    private readonly ModelVersionSnapshot _version;
+    private readonly string? _predictedSplit;
+    private readonly Dictionary<string, string> _names = [];
+
+    public ReferenceColumns(
+        ModelVersionSnapshot version,
+        DatasetManifest? manifest,
+        WatchPolicy policy
+    )
+    {
+        _manifest = manifest;
+        _statistics = manifest?.Statistics.FirstOrDefault(s => s.Split == policy.ReferenceSplit);
+        _version = version;
+        var isTrainingData = policy.Reference is null
+            ? version.Lineage.Bundle is not { } bundle || manifest?.Id == bundle.Dataset
+            : manifest?.Id == version.Lineage.Dataset;
+        if (manifest is not null && isTrainingData)
+            _predictedSplit = policy.ReferenceSplit;
+        var signature = TrainedColumns.SignatureOf(version);
+        foreach (var tensor in signature.Inputs.Concat(signature.Outputs))
+        {
+            if (tensor.Column is { } column)
+                _names[tensor.Name] = column;
+        }
+        foreach (var input in version.Signature.Inputs.Where(input => input.Column is not null))
+            _names[input.Name] = input.Column!;
+        AddImported(signature);
+        foreach (var (name, column) in policy.Columns)
+            _names[name] = column;
+    }
+
+    /// <summary>Whether there is anything to compare with.</summary>
+    public bool Known => _statistics is not null;
+
+    /// <summary>Whether the version comes from a training run.</summary>
+    public bool IsTrainedHere => (_version.Lineage.Run ?? _version.Lineage.Bundle?.Run) is not null;
+
+    /// <summary>Returns the distribution of an output's predictions for the reference rows, or null when training stored none.</summary>
+    public OutputSummary? FindPredictions(string output) =>
+        _predictedSplit is not null
+        && TrainedOutputs.Find(_version, output, _predictedSplit) is { } summary
+        && summary.PredictedCounts.Count + summary.PredictedQuantiles.Count > 0
+            ? summary
+            : null;
+
+    /// <summary>The column and what is known of it, or null.</summary>
+    public (DatasetColumn Column, ColumnStatistics Statistics)? Find(string tensor)
+    {
+        var name = _names.GetValueOrDefault(tensor, tensor);
+        var column = _manifest?.Schema.FirstOrDefault(c => c.Name == name);
+        var statistics = _statistics?.Columns.FirstOrDefault(c => c.Column == name);
+        return column is null || statistics is null ? null : (column, statistics);
+    }
+
+    private void AddImported(ModelSignature signature)
+    {
+        var columns = (_manifest?.Schema ?? [])
+            .Select(column => column.Name)
+            .ToLookup(ImportedColumns.InputNameOf);
+        foreach (var input in signature.Inputs.Where(ImportedColumns.IsUnassigned))
+        {
+            if (columns[input.Name].ToList() is [var only])
+                _names[input.Name] = only;
+        }
+
+        // Class scores, and class numbers that were given names, have no distribution in common with the target column.
+        foreach (
+            var output in signature.Outputs.Where(output =>
+                output is { Dimensions: not null, Column: not null }
+            )
+        )
+        {
+            if (signature.ClassValues is not null || output.Shape is [_, > 1])
+                _names.Remove(output.Name);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Monitoring.Descriptors;
+using OrleansMl.Core.Monitoring.Distance;
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Core.Monitoring;
+
+/// <summary>How a model version's calls are counted, and what they are compared with. Made alike on every silo from the same version, data set and policy.</summary>
+/// <param name="Version">The version.</param>
+/// <param name="Reference">What it is compared with; null: nothing.</param>
+/// <param name="WindowSeconds">Length of a window.</param>
+/// <param name="Features">Inputs, then outputs.</param>
+/// <param name="Problems">What is not watched or not compared, and why.</param>
+/// <param name="Key">Same key, same bins and windows: counts by it can be added.</param>
+public sealed record VersionProfile(
+    ModelVersionId Version,
+    DatasetVersionId? Reference,
+    int WindowSeconds,
+    IReadOnlyList<FeatureProfile> Features,
+    IReadOnlyList<string> Problems,
+    string Key
+)
+{
+    /// <summary>The version's signature if it has packed inputs, whose columns are monitored one by one; otherwise null.</summary>
+    public ModelSignature? Packed { get; init; }
+
+    /// <summary>How rows far from the reference are detected; null if the policy does not ask for it, or if it is impossible.</summary>
+    public DistancePlan? Distance { get; init; }
+
+    /// <summary>The inputs that take image files or tokenized text. Their own features count only sizes and missing values.</summary>
+    public IReadOnlyList<TensorSignature> Described { get; init; } = [];
+
+    /// <summary>How those inputs are checked for drift.</summary>
+    public IReadOnlyList<DescriptorPlan> Descriptors { get; init; } = [];
+
+    /// <summary>Returns a call as the payload log stores it: unpacked, and with hashes instead of image files.</summary>
+    public WatchedCall ForLog(WatchedCall call, IReadOnlyList<string> excluded)
+    {
+        var unpacked = Unpack(call, excluded);
+        return Described.Count == 0
+            ? unpacked
+            : unpacked with
+            {
+                Inputs = [.. unpacked.Inputs.Select(Replace)],
+            };
+
+        InferenceTensor Replace(InferenceTensor input)
+        {
+            if (
+                !Described.Any(each => each.Name == input.Name && each.Kind is ColumnKind.ImageFile)
+            )
+                return input;
+
+            // The log drops an excluded input by its name, but would count its bytes.
+            return excluded.Contains(input.Name)
+                ? ByteInputs.Sizes(input)
+                : ByteInputs.Hashes(input);
+        }
+    }
+
+    /// <summary>Returns a call with a tensor for each column of its packed inputs.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="except">Inputs to leave as they are.</param>
+    public WatchedCall Unpack(WatchedCall call, IReadOnlyList<string> except)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        if (Packed is null)
+            return call;
+
+        return call with
+        {
+            Inputs =
+            [
+                .. call.Inputs.SelectMany(input =>
+                    except.Contains(input.Name) ? [input] : PackedInputs.Unpack(Packed, input)
+                ),
+            ],
+        };
+    }
+
+    /// <summary>The number of the window that a moment is in.</summary>
+    public long WindowOf(DateTimeOffset at) => at.ToUnixTimeSeconds() / WindowSeconds;
+
+    /// <summary>When a window begins.</summary>
+    public DateTimeOffset BeginOf(long window) =>
+        DateTimeOffset.FromUnixTimeSeconds(window * WindowSeconds);
+}

@@ -1,0 +1,60 @@
+using System.Numerics;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>A tensor to try a model with: zeros.</summary>
+public static class BlankTensor
+{
+    // As BYTES are laid out: the length in four bytes, little-endian, then the text. Not an empty one: models that read numbers from
+    // texts refuse that.
+    private static ReadOnlySpan<byte> Zero => [1, 0, 0, 0, (byte)'0'];
+
+    /// <summary>Numbers are 0, truth values false, texts "0"; every variable dimension is 1.</summary>
+    /// <exception cref="InvalidInputException">One row alone has more bytes than a tensor may have.</exception>
+    public static InferenceTensor Of(TensorSignature input)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        return Of(input, [.. input.Shape.Select(dimension => dimension < 0 ? 1 : dimension)]);
+    }
+
+    /// <summary>The same in a shape of the caller's choice.</summary>
+    /// <exception cref="InvalidInputException">It has more bytes than a tensor may have.</exception>
+    public static InferenceTensor Of(TensorSignature input, IReadOnlyList<long> shape)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        ArgumentNullException.ThrowIfNull(shape);
+        var bytes = Bytes(input, shape);
+        if (bytes > int.MaxValue)
+            throw new InvalidInputException(
+                $"the input '{input.Name}' with shape [{string.Join(", ", shape)}] has more than {int.MaxValue:N0} bytes."
+            );
+        var data = new byte[(int)bytes];
+        if (input.Datatype == TensorDatatypes.Bytes)
+        {
+            for (var at = 0; at < data.Length; at += Zero.Length)
+                Zero.CopyTo(data.AsSpan(at));
+        }
+        return new InferenceTensor
+        {
+            Name = input.Name,
+            Datatype = input.Datatype,
+            Shape = shape,
+            Data = data,
+        };
+    }
+
+    /// <summary>How large such a tensor is.</summary>
+    public static BigInteger Bytes(TensorSignature input, IReadOnlyList<long> shape)
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        ArgumentNullException.ThrowIfNull(shape);
+        var size =
+            input.Datatype == TensorDatatypes.Bytes
+                ? Zero.Length
+                : TensorDatatypes.SizeOf(input.Datatype) ?? 0;
+        return shape.Aggregate(new BigInteger(size), (product, dimension) => product * dimension);
+    }
+}

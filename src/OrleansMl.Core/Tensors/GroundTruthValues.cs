@@ -1,0 +1,73 @@
+using System.Buffers.Binary;
+using System.Text;
+using System.Text.Json;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>True values of what a model predicts, read as its inputs are: by what it was trained on, not by how they are written here.</summary>
+public sealed class GroundTruthValues
+{
+    private readonly ModelInput _target;
+
+    /// <summary>Those of an output.</summary>
+    /// <param name="output">The output with the predicted value itself.</param>
+    /// <param name="labels">Its classes; none: a truth value or a number.</param>
+    public GroundTruthValues(TensorSignature output, IReadOnlyList<string> labels)
+    {
+        ArgumentNullException.ThrowIfNull(output);
+        ArgumentNullException.ThrowIfNull(labels);
+        _target = new ModelInput(
+            output with
+            {
+                Datatype = labels.Count > 0 ? TensorDatatypes.Bytes : output.Datatype,
+                Values = labels,
+                // Classes such as 0 and 1, or false and true, match any spelling of a boolean.
+                Kind = labels.Count > 0 ? ColumnKind.Boolean : null,
+                AllowsMissing = false,
+            }
+        );
+    }
+
+    /// <summary>A class's label; one that the model doesn't know stays as it is. Null: there is no value.</summary>
+    public string? Label(JsonElement value) =>
+        Read(value) is { } element ? Encoding.UTF8.GetString(element.AsSpan(sizeof(uint))) : null;
+
+    /// <summary>A truth value; null: there is none.</summary>
+    public bool? Truth(JsonElement value) => Read(value) is { } element ? element[0] != 0 : null;
+
+    /// <summary>A number; null: there is none.</summary>
+    public double? Number(JsonElement value) =>
+        Read(value) is not { } element ? null
+        : _target.Size == sizeof(float) ? BinaryPrimitives.ReadSingleLittleEndian(element)
+        : BinaryPrimitives.ReadDoubleLittleEndian(element);
+
+    private byte[]? Read(JsonElement value)
+    {
+        var text = Encoding.UTF8.GetBytes(
+            value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText()
+        );
+        var target = new byte[ModelInput.ElementBytes + text.Length];
+        var isRead = value.ValueKind switch
+        {
+            JsonValueKind.True => _target.TryWrite(true, text, target, out var written)
+                && Cut(written),
+            JsonValueKind.False => _target.TryWrite(false, text, target, out var written)
+                && Cut(written),
+            JsonValueKind.Number => _target.TryWriteNumber(text, target, out var written)
+                && Cut(written),
+            JsonValueKind.String => text.Length > 0
+                && _target.TryWrite(text, target, out var written)
+                && Cut(written),
+            _ => false,
+        };
+        return isRead ? target : null;
+
+        bool Cut(int length)
+        {
+            Array.Resize(ref target, length);
+            return true;
+        }
+    }
+}

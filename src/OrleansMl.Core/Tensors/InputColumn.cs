@@ -1,0 +1,309 @@
+using System.Buffers;
+using System.Numerics;
+using System.Runtime.InteropServices;
+using System.Text;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Graphs;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>A data set's column as one input of a model.</summary>
+internal sealed class InputColumn(ModelInput input, DatasetColumn column)
+{
+    private const int MaxShown = 40;
+
+    private readonly byte[][] _words =
+    [
+        Encoding.UTF8.GetBytes(CategoryText.Of(column, false)),
+        Encoding.UTF8.GetBytes(CategoryText.Of(column, true)),
+    ];
+
+    private readonly byte[]? _imputed = input.Signature.ImputedValue is { } value
+        ? Encoding.UTF8.GetBytes(value)
+        : null;
+
+    private readonly (long[] Shape, bool IsChannelsFirst)? _image = column
+        is { Kind: ColumnKind.Image, Shape.Count: >= 2 }
+        ? ImageLayouts.Find(input.Signature, column.Shape)
+        : null;
+
+    public DatasetColumn Column => column;
+
+    /// <summary>Whether the column's values can be the input's at all.</summary>
+    public bool Fits()
+    {
+        var shape = input.Signature.Shape;
+        if (shape.Count == 0 || shape[0] >= 0)
+            return false;
+        if (input.Signature.Kind is ColumnKind.ImageFile)
+            return column.Kind is ColumnKind.ImageFile or ColumnKind.Text;
+        if (column is { Kind: ColumnKind.Image, Shape.Count: >= 2 })
+            return _image is not null && input.Signature.Datatype is "UINT8" or "FP32";
+
+        var inner = shape.Skip(1).ToList();
+        var elements = column.Shape.Aggregate(1L, (product, d) => product * d);
+        var isShaped =
+            inner.TrueForAll(d => d >= 0)
+                ? inner.Aggregate(1L, (product, d) => product * d) == elements
+            : column.Shape.Count == 0 ? inner.TrueForAll(d => d is -1 or 1)
+            : RowShapes.Fit(inner, elements) is not null;
+        var datatype = input.Signature.Datatype;
+        return isShaped
+            && column.Kind switch
+            {
+                ColumnKind.Image => datatype is "UINT8" or "FP32",
+                ColumnKind.ImageFile => false,
+                ColumnKind.Vector => input is { Size: > 0, IsDate: false } && datatype != "BF16",
+                // Moments and numbers have no common unit: only an input of dates takes dates.
+                ColumnKind.Date => input.Signature.Kind is ColumnKind.Date || input.Size == 0,
+                ColumnKind.Text => input.Signature.Kind is ColumnKind.Date
+                    || input.Size == 0
+                    || datatype == "BOOL",
+                _ => input.Signature.Kind is not ColumnKind.Date
+                    && input.Size >= 0
+                    && datatype != "BF16",
+            };
+    }
+
+    /// <summary>The rows' values as a tensor, whole only when no row was refused.</summary>
+    /// <param name="values">The column.</param>
+    /// <param name="rows">Which rows to read.</param>
+    /// <param name="refused">Receives the cells that the input cannot take.</param>
+    /// <param name="unseen">Receives the categories that training never saw.</param>
+    /// <param name="imputed">Receives the missing cells that were imputed; null: none are imputed.</param>
+    /// <param name="images">The files of an image column.</param>
+    public InferenceTensor Read(
+        ColumnBatch values,
+        ReadOnlySpan<int> rows,
+        List<CellNote> refused,
+        List<CellNote> unseen,
+        List<CellNote>? imputed = null,
+        IImageFiles? images = null
+    ) =>
+        new()
+        {
+            Name = input.Signature.Name,
+            Datatype = input.Signature.Datatype,
+            Shape = [rows.Length, .. Inner()],
+            Data = column.Kind switch
+            {
+                ColumnKind.Image => Wide((ReadOnlySpan<byte>)values.Pixels, rows),
+                ColumnKind.Vector when input.Signature.Datatype is "FP32" or "FP64" => Wide(
+                    (ReadOnlySpan<float>)values.Vectors,
+                    rows
+                ),
+                ColumnKind.Vector => Elements(values.Vectors, rows, refused),
+                ColumnKind.ImageFile => Files(values, rows, refused, images),
+                _ => Cells(values, rows, refused, unseen, imputed),
+            },
+        };
+
+    private IEnumerable<long> Inner()
+    {
+        if (_image is { } image)
+            return image.Shape;
+
+        var inner = input.Signature.Shape.Skip(1);
+        if (inner.All(d => d >= 0))
+            return inner;
+        return column.Shape.Count == 0
+            ? inner.Select(_ => 1L)
+            : RowShapes.Fit([.. inner], column.Shape.Aggregate(1L, (product, d) => product * d))!;
+    }
+
+    private ReadOnlyMemory<byte> Cells(
+        ColumnBatch values,
+        ReadOnlySpan<int> rows,
+        List<CellNote> refused,
+        List<CellNote> unseen,
+        List<CellNote>? imputed
+    )
+    {
+        var data = new ArrayBufferWriter<byte>(Math.Max(1, rows.Length * Math.Max(input.Size, 16)));
+        var text = new ArrayBufferWriter<byte>();
+        foreach (var row in rows)
+        {
+            text.ResetWrittenCount();
+            var isMissing = IsMissing(values, row);
+            if (isMissing && imputed is not null && TryImpute(data))
+            {
+                imputed.Add(new CellNote(row, column.Name, input.Signature.ImputedValue!));
+                continue;
+            }
+            if (!isMissing && column.Kind is ColumnKind.Text)
+                Encoding.UTF8.GetBytes(values.Texts![row], text);
+            var target = data.GetSpan(ModelInput.ElementBytes + text.WrittenCount + LongestWord);
+            if (
+                !(
+                    isMissing
+                        ? input.TryWriteMissing(target, out var written)
+                        : TryWrite(values, row, text.WrittenSpan, target, out written)
+                )
+            )
+            {
+                refused.Add(new CellNote(row, column.Name, Reason(values, row, isMissing)));
+                continue;
+            }
+            if (input.IsUnseen(target[..written]))
+                unseen.Add(new CellNote(row, column.Name, Show(values, row)));
+            data.Advance(written);
+        }
+        return data.WrittenMemory;
+    }
+
+    private byte[] Files(
+        ColumnBatch values,
+        ReadOnlySpan<int> rows,
+        List<CellNote> refused,
+        IImageFiles? images
+    )
+    {
+        if (images is null)
+            throw new InvalidInputException(
+                $"Column '{column.Name}' holds image files, which this operation does not support."
+            );
+
+        List<byte[]> files = new(rows.Length);
+        foreach (var row in rows)
+        {
+            if (values.Texts![row] is { } key)
+                files.Add(images.Read(key));
+            else if (input.Signature.AllowsMissing)
+                files.Add([]);
+            else
+                refused.Add(new CellNote(row, column.Name, Reason(values, row, isMissing: true)));
+        }
+        return TensorValues.OfBytes(files);
+    }
+
+    /// <summary>Converts vectors to a datatype that cannot hold every float, as that of token IDs.</summary>
+    private byte[] Elements(
+        ReadOnlySpan<float> values,
+        ReadOnlySpan<int> rows,
+        List<CellNote> refused
+    )
+    {
+        var width = column.Shape.Aggregate(1, (product, d) => product * d);
+        var data = new byte[rows.Length * width * input.Size];
+        for (var i = 0; i < rows.Length; i++)
+        {
+            for (var element = 0; element < width; element++)
+            {
+                var value = values[(rows[i] * width) + element];
+                if (
+                    input.TryWrite(
+                        (double)value,
+                        data.AsSpan(((i * width) + element) * input.Size),
+                        out _
+                    )
+                )
+                    continue;
+
+                refused.Add(
+                    new CellNote(
+                        rows[i],
+                        column.Name,
+                        $"'{column.Name}' contains {value}, expected {input.Expected}"
+                    )
+                );
+                break;
+            }
+        }
+        return data;
+    }
+
+    private bool TryImpute(ArrayBufferWriter<byte> data)
+    {
+        if (
+            _imputed is null
+            || !input.TryWrite(
+                _imputed,
+                data.GetSpan(ModelInput.ElementBytes + _imputed.Length),
+                out var written
+            )
+        )
+            return false;
+        data.Advance(written);
+        return true;
+    }
+
+    private int LongestWord => Math.Max(_words[0].Length, _words[1].Length);
+
+    private bool TryWrite(
+        ColumnBatch values,
+        int row,
+        ReadOnlySpan<byte> text,
+        Span<byte> target,
+        out int written
+    )
+    {
+        switch (column.Kind)
+        {
+            case ColumnKind.Number:
+                return input.TryWrite(values.Numbers![row], target, out written);
+            case ColumnKind.Integer:
+                return input.TryWrite(values.Integers![row], target, out written);
+            case ColumnKind.Boolean:
+                var value = values.Booleans![row];
+                return input.TryWrite(value, _words[value ? 1 : 0], target, out written);
+            case ColumnKind.Date when input.Size == 0:
+                return input.TryWrite(
+                    Encoding.UTF8.GetBytes(DatasetDates.Format(values.Integers![row])),
+                    target,
+                    out written
+                );
+            case ColumnKind.Date:
+                return input.TryWriteInteger(values.Integers![row], target, out written);
+            default:
+                return input.TryWrite(text, target, out written);
+        }
+    }
+
+    private bool IsMissing(ColumnBatch values, int row) =>
+        column.Kind switch
+        {
+            ColumnKind.Number => double.IsNaN(values.Numbers![row]),
+            ColumnKind.Text => values.Texts![row] is null,
+            _ => values.Missing?[row] == true,
+        };
+
+    private string Reason(ColumnBatch values, int row, bool isMissing) =>
+        isMissing
+            ? $"'{column.Name}' has no value"
+            : $"'{column.Name}' is '{Show(values, row)}', expected {input.Expected}";
+
+    private string Show(ColumnBatch values, int row)
+    {
+        var text =
+            column.Kind is ColumnKind.Number
+                ? values.Numbers![row].ToString()
+                : CategoryText.Of(column, values, row)!;
+        return text.Length <= MaxShown ? text : $"{text[..MaxShown]}…";
+    }
+
+    private ReadOnlyMemory<byte> Wide<T>(ReadOnlySpan<T> values, ReadOnlySpan<int> rows)
+        where T : unmanaged, INumberBase<T>
+    {
+        var width = column.Shape.Aggregate(1, (product, d) => product * d);
+        var taken = new T[rows.Length * width];
+        for (var i = 0; i < rows.Length; i++)
+            values.Slice(rows[i] * width, width).CopyTo(taken.AsSpan(i * width));
+        if (_image is { IsChannelsFirst: true } && column.Shape is [_, _, > 1 and var channels])
+            taken = ImageLayouts.ToChannelsFirst(taken, width / channels, channels);
+
+        return input.Signature.Datatype switch
+        {
+            "FP32" when typeof(T) != typeof(float) => Bytes(
+                Array.ConvertAll(taken, float.CreateTruncating)
+            ),
+            "FP64" => Bytes(Array.ConvertAll(taken, double.CreateTruncating)),
+            _ => Bytes(taken),
+        };
+    }
+
+    private static byte[] Bytes<T>(T[] values)
+        where T : unmanaged => MemoryMarshal.AsBytes(values.AsSpan()).ToArray();
+}

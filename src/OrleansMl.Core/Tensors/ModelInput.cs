@@ -1,0 +1,347 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Numerics;
+using System.Text;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Normalization;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>
+/// One input of a model, and the one mapping of a value to its elements, wherever the value comes from: the signature decides what it
+/// is, not how it was written. A whole number, 1.0 and "1" are the same to a number, a truth value and a category of whole numbers;
+/// a text stays a text. Immutable.
+/// </summary>
+public sealed class ModelInput
+{
+    /// <summary>Bytes that an element takes at most, beside those of a text.</summary>
+    public const int ElementBytes = 40;
+
+    private readonly KnownValues? _known;
+
+    internal ModelInput(TensorSignature signature)
+    {
+        Signature = signature;
+        Size = TensorDatatypes.SizeOf(signature.Datatype) ?? -1;
+        if (signature.Values.Count > 0)
+            _known = new KnownValues(signature.Values);
+    }
+
+    /// <summary>Name, datatype and shape.</summary>
+    public TensorSignature Signature { get; }
+
+    /// <summary>Bytes an element takes; 0: each has its own length; -1: the datatype is unknown.</summary>
+    public int Size { get; }
+
+    /// <summary>Whether it knows which values training saw.</summary>
+    public bool KnowsValues => _known is not null;
+
+    /// <summary>Whether its elements are dates, as microseconds since 1970.</summary>
+    public bool IsDate => Signature.Kind is ColumnKind.Date && Size > 0;
+
+    /// <summary>What it takes, in words.</summary>
+    public string Expected =>
+        Signature switch
+        {
+            { Kind: ColumnKind.Date } => "a date like 2025-03-31",
+            { Datatype: "BOOL" } => "true or false",
+            { Datatype: TensorDatatypes.Bytes } => "a string",
+            { Datatype: "FP16" or "FP32" or "FP64" or "BF16" } => "a number",
+            _ => $"an integer in the range of {Signature.Datatype}",
+        };
+
+    /// <summary>Whether training never saw a category, given as the element that stands for it.</summary>
+    public bool IsUnseen(ReadOnlySpan<byte> element)
+    {
+        if (_known is null)
+            return false;
+        if (Size == 0)
+            return (element.Length > sizeof(uint) || !Signature.AllowsMissing)
+                && !_known.Contains(element[sizeof(uint)..]);
+        if (Size != sizeof(long))
+            return false;
+        var value = BinaryPrimitives.ReadInt64LittleEndian(element);
+        Span<byte> text = stackalloc byte[ElementBytes];
+        return (value != long.MinValue || !Signature.AllowsMissing)
+            && Utf8Formatter.TryFormat(value, text, out var length)
+            && !_known.Contains(text[..length]);
+    }
+
+    /// <summary>Writes what stands for a missing value. False: the input takes none.</summary>
+    public bool TryWriteMissing(Span<byte> target, out int written)
+    {
+        written = 0;
+        if (!Signature.AllowsMissing)
+            return false;
+        switch (Signature.Datatype)
+        {
+            case "FP32":
+                BinaryPrimitives.WriteSingleLittleEndian(target, float.NaN);
+                break;
+            case "FP64":
+                BinaryPrimitives.WriteDoubleLittleEndian(target, double.NaN);
+                break;
+            case "INT64":
+                BinaryPrimitives.WriteInt64LittleEndian(target, long.MinValue);
+                break;
+            case TensorDatatypes.Bytes:
+                // An empty text is its length alone.
+                BinaryPrimitives.WriteUInt32LittleEndian(target, 0);
+                written = sizeof(uint);
+                return true;
+            default:
+                return false;
+        }
+        written = Size;
+        return true;
+    }
+
+    /// <summary>Writes a number. False: it is none of the input's.</summary>
+    public bool TryWrite(double value, Span<byte> target, out int written)
+    {
+        written = Math.Max(Size, 0);
+        switch (Signature.Datatype)
+        {
+            case "FP32":
+                var single = (float)value;
+                BinaryPrimitives.WriteSingleLittleEndian(target, single);
+                return float.IsFinite(single);
+            case "FP64":
+                BinaryPrimitives.WriteDoubleLittleEndian(target, value);
+                return double.IsFinite(value);
+            case "FP16":
+                var half = (Half)value;
+                BinaryPrimitives.WriteHalfLittleEndian(target, half);
+                return Half.IsFinite(half);
+            case TensorDatatypes.Bytes when !IsWhole(value):
+                Span<byte> text = stackalloc byte[ElementBytes];
+                return value.TryFormat(text, out var length, default, CultureInfo.InvariantCulture)
+                    && TryWriteText(text[..length], target, out written);
+            default:
+                return IsWhole(value) && TryWrite((long)value, target, out written);
+        }
+    }
+
+    /// <summary>Writes a whole number. False: it is none of the input's.</summary>
+    public bool TryWrite(long value, Span<byte> target, out int written)
+    {
+        written = 0;
+        return (!IsDate || DateNumbers.AreMicroseconds(value))
+            && TryWriteInteger(value, target, out written);
+    }
+
+    /// <summary>Writes an integer whose unit is known, such as a parsed date. False: it is none of the input's.</summary>
+    internal bool TryWriteInteger(long value, Span<byte> target, out int written)
+    {
+        written = Math.Max(Size, 0);
+        switch (Signature.Datatype)
+        {
+            case "FP32" or "FP64" or "FP16":
+                return TryWrite((double)value, target, out written);
+            case "INT64":
+                BinaryPrimitives.WriteInt64LittleEndian(target, value);
+                return true;
+            case "INT32":
+                return Whole<int>(value, target);
+            case "INT16":
+                return Whole<short>(value, target);
+            case "INT8":
+                return Whole<sbyte>(value, target);
+            case "UINT64":
+                return Whole<ulong>(value, target);
+            case "UINT32":
+                return Whole<uint>(value, target);
+            case "UINT16":
+                return Whole<ushort>(value, target);
+            case "UINT8":
+                return Whole<byte>(value, target);
+            case "BOOL":
+                target[0] = (byte)value;
+                return value is 0 or 1;
+            case TensorDatatypes.Bytes:
+                Span<byte> text = stackalloc byte[ElementBytes];
+                return Utf8Formatter.TryFormat(value, text, out var length)
+                    && TryWrite(text[..length], target, out written);
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>Writes a truth value. False: the input takes none.</summary>
+    /// <param name="value">It.</param>
+    /// <param name="word">How its source spells it: what a category of texts gets.</param>
+    /// <param name="target">Takes <see cref="ElementBytes"/> and the word.</param>
+    /// <param name="written">Bytes written.</param>
+    public bool TryWrite(bool value, ReadOnlySpan<byte> word, Span<byte> target, out int written)
+    {
+        written = 0;
+        if (Size != 0)
+            return !IsDate && TryWrite(value ? 1L : 0L, target, out written);
+        if (_known?.Truth(value) is { } known && !_known.Contains(word))
+            word = known;
+        return TryWriteText(word, target, out written);
+    }
+
+    /// <summary>Writes a number in its JSON spelling. False: it is none of the input's.</summary>
+    public bool TryWriteNumber(ReadOnlySpan<byte> number, Span<byte> target, out int written)
+    {
+        if (Size != 0)
+            return TryWrite(number, target, out written);
+        // 1.0 is how data frames write the whole numbers of a column with gaps.
+        return
+            _known?.Contains(number) != true
+            && number.IndexOfAny(".eE"u8) >= 0
+            && double.TryParse(
+                number,
+                NumberStyles.Float,
+                CultureInfo.InvariantCulture,
+                out var value
+            )
+            && IsWhole(value)
+            ? TryWrite((long)value, target, out written)
+            : TryWrite(number, target, out written);
+    }
+
+    /// <summary>Writes a value that was read as text. False: it is none of the input's.</summary>
+    /// <param name="text">UTF-8.</param>
+    /// <param name="target">Takes <see cref="ElementBytes"/> and the text.</param>
+    /// <param name="written">Bytes written.</param>
+    public bool TryWrite(ReadOnlySpan<byte> text, Span<byte> target, out int written)
+    {
+        if (Size == 0)
+            return TryWriteText(_known is null ? text : Known(text), target, out written);
+        written = 0;
+        text = text.Trim(" \t\r\n"u8);
+        if (text.IsEmpty)
+            return TryWriteMissing(target, out written);
+        if (
+            Signature.Kind is ColumnKind.Date
+            && text.Length <= ElementBytes
+            && DatasetDates.TryParse(Encoding.UTF8.GetString(text), out var moment)
+        )
+            return TryWriteInteger(moment, target, out written);
+        if (
+            long.TryParse(
+                text,
+                NumberStyles.AllowLeadingSign,
+                CultureInfo.InvariantCulture,
+                out var whole
+            )
+        )
+            return TryWrite(whole, target, out written);
+        if (Signature.Datatype == "FP32")
+        {
+            // From the text itself: by way of a double it would be rounded twice.
+            written = sizeof(float);
+            if (
+                float.TryParse(
+                    text,
+                    NumberStyles.Float,
+                    CultureInfo.InvariantCulture,
+                    out var single
+                )
+            )
+            {
+                BinaryPrimitives.WriteSingleLittleEndian(target, single);
+                return float.IsFinite(single);
+            }
+        }
+        else if (
+            double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        )
+            return TryWrite(number, target, out written);
+        // yes, y and on are truth values of an input that takes such; among numbers they are a mistake.
+        return text.Length <= ElementBytes
+            && Encoding.UTF8.GetString(text) is var word
+            && (
+                Signature.Datatype == "BOOL"
+                || Signature.Kind is ColumnKind.Boolean
+                || bool.TryParse(word, out _)
+            )
+            && BooleanText.Read(word) is { } truth
+            && TryWrite(truth ? 1L : 0L, target, out written);
+    }
+
+    /// <summary>Returns a valid BYTES tensor with each category spelled as in training; the same object if nothing changes.</summary>
+    internal InferenceTensor Respell(InferenceTensor tensor)
+    {
+        ArrayBufferWriter<byte>? respelled = null;
+        var data = tensor.Data.Span;
+        for (var at = 0; at < data.Length; )
+        {
+            var length = (int)BinaryPrimitives.ReadUInt32LittleEndian(data[at..]);
+            var text = data.Slice(at + sizeof(uint), length);
+            var known = Known(text);
+            if (respelled is null && !known.SequenceEqual(text))
+            {
+                respelled = new ArrayBufferWriter<byte>(data.Length);
+                respelled.Write(data[..at]);
+            }
+
+            if (respelled is not null)
+            {
+                TryWriteText(
+                    known,
+                    respelled.GetSpan(sizeof(uint) + known.Length),
+                    out var written
+                );
+                respelled.Advance(written);
+            }
+            at += sizeof(uint) + length;
+        }
+        return respelled is null ? tensor : tensor with { Data = respelled.WrittenMemory };
+    }
+
+    // Spaces around a category, accents that are stored apart, 204.0 for 204 and TRUE for a boolean's true are other spellings of a known value.
+    private ReadOnlySpan<byte> Known(ReadOnlySpan<byte> text)
+    {
+        if (_known!.Contains(text))
+            return text;
+        var trimmed = text.Trim(" \t\r\n"u8);
+        if (trimmed.Length != text.Length && _known.Contains(trimmed))
+            return trimmed;
+        if (
+            trimmed.EndsWith("0"u8)
+            && trimmed.IndexOf((byte)'.') is > 0 and var point
+            && trimmed[(point + 1)..].IndexOfAnyExcept((byte)'0') < 0
+            && _known.Contains(trimmed[..point])
+        )
+            return trimmed[..point];
+        if (
+            Signature.Kind is ColumnKind.Boolean
+            && trimmed.Length <= ElementBytes
+            && BooleanText.Read(Encoding.UTF8.GetString(trimmed)) is { } truth
+            && _known.Truth(truth) is { } spelling
+        )
+            return spelling;
+        if (Ascii.IsValid(trimmed))
+            return text;
+
+        var plain = Encoding.UTF8.GetBytes(PlainText.Of(Encoding.UTF8.GetString(trimmed)));
+        return _known.Contains(plain) ? plain : text;
+    }
+
+    private static bool TryWriteText(ReadOnlySpan<byte> text, Span<byte> target, out int written)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)text.Length);
+        text.CopyTo(target[sizeof(uint)..]);
+        written = sizeof(uint) + text.Length;
+        return true;
+    }
+
+    private static bool IsWhole(double value) =>
+        Math.Abs(value) < long.MaxValue && Math.Truncate(value) == value;
+
+    private static bool Whole<T>(long value, Span<byte> target)
+        where T : struct, IBinaryInteger<T>
+    {
+        var fitting = T.CreateTruncating(value);
+        fitting.WriteLittleEndian(target);
+        return long.CreateSaturating(fitting) == value;
+    }
+}

@@ -1,0 +1,295 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using System.Numerics.Tensors;
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>Checks a request against a model's signature before any engine sees it; every error names the model, the tensor, what was expected and what came.</summary>
+public static class TensorValidation
+{
+    private const int MaxNamed = 20;
+
+    /// <summary>Checks a request; returns its inputs in the signature's order, those left out that have a default.</summary>
+    /// <exception cref="InvalidInputException">A tensor's name, datatype, rank, shape, size or values are wrong.</exception>
+    public static IReadOnlyList<InferenceTensor> Check(
+        ModelVersionId model,
+        ModelSignature signature,
+        InferenceRequest request
+    )
+    {
+        ArgumentNullException.ThrowIfNull(signature);
+        ArgumentNullException.ThrowIfNull(request);
+        var ordered = new InferenceTensor[signature.Inputs.Count];
+        var place = 0;
+        foreach (var tensor in request.Inputs ?? [])
+        {
+            if (tensor is null)
+                throw Error(model, "an input is null.");
+            var index = IndexOf(signature.Inputs, tensor.Name, place++);
+            if (index < 0)
+                throw Error(
+                    model,
+                    $"unknown input '{tensor.Name}'; expected {Names(signature.Inputs)}."
+                );
+            if (ordered[index] is not null)
+                throw Error(model, $"input '{tensor.Name}' was given twice.");
+            var widened = TensorWidening.Widen(tensor, signature.Inputs[index].Datatype);
+            CheckTensor(model, signature.Inputs[index], widened);
+            ordered[index] = signature.Inputs[index]
+                is { Datatype: TensorDatatypes.Bytes, Values.Count: > 0, Optional: false }
+                ? ModelInputs.Of(signature)[index].Respell(widened)
+                : widened;
+        }
+        var isWhole = true;
+        for (var i = 0; i < ordered.Length; i++)
+        {
+            if (ordered[i] is not null)
+                continue;
+            if (!signature.Inputs[i].Optional)
+                throw Error(
+                    model,
+                    $"input '{signature.Inputs[i].Name}' is missing; expected {Names(signature.Inputs)}."
+                );
+            isWhole = false;
+        }
+        CheckBatch(model, signature.Inputs, ordered);
+        CheckOutputs(model, signature.Outputs, request.Outputs ?? []);
+        return isWhole ? ordered : [.. ordered.Where(tensor => tensor is not null)];
+    }
+
+    internal static void CheckTensor(
+        ModelVersionId model,
+        TensorSignature expected,
+        InferenceTensor tensor
+    )
+    {
+        if (tensor.Datatype != expected.Datatype)
+            throw Error(
+                model,
+                $"input '{tensor.Name}': expected datatype {expected.Datatype}, got {tensor.Datatype}; send {expected.Datatype}."
+            );
+        var shape = tensor.Shape ?? [];
+        if (shape.Count != expected.Shape.Count && !expected.AnyRank)
+            throw Error(
+                model,
+                $"input '{tensor.Name}': expected {expected.Shape.Count} dimensions (shape {Write(expected)}), got {shape.Count} (shape {Write(shape)})."
+            );
+        long elements = 1;
+        for (var i = 0; i < shape.Count; i++)
+        {
+            if (
+                shape[i] < 0
+                || (!expected.AnyRank && expected.Shape[i] >= 0 && shape[i] != expected.Shape[i])
+            )
+                throw Error(
+                    model,
+                    $"input '{tensor.Name}': expected shape {Write(expected)}{(expected.Shape.Contains(-1) ? " (-1: any size)" : "")}, got {Write(shape)}."
+                );
+            if (shape[i] > 0 && elements > int.MaxValue / shape[i])
+                throw Error(
+                    model,
+                    $"input '{tensor.Name}': shape {Write(shape)} has more than {int.MaxValue} elements."
+                );
+            elements *= shape[i];
+        }
+        CheckData(model, tensor, elements, expected);
+    }
+
+    private static void CheckData(
+        ModelVersionId model,
+        InferenceTensor tensor,
+        long elements,
+        TensorSignature expected
+    )
+    {
+        var size =
+            TensorDatatypes.SizeOf(tensor.Datatype)
+            ?? throw Error(
+                model,
+                $"input '{tensor.Name}': datatype {tensor.Datatype} is not supported."
+            );
+        var data = tensor.Data.Span;
+        if (size == 0)
+        {
+            CheckBytes(model, tensor, elements);
+            return;
+        }
+        if (data.Length != elements * size)
+            throw Error(
+                model,
+                $"input '{tensor.Name}': expected {elements * size} bytes for {elements} {tensor.Datatype} elements of shape {Write(tensor.Shape)}, got {data.Length}."
+            );
+        // Other tools' models may be made for infinities: those of a mask, for example.
+        var allowsInfinite = expected.Dimensions is not null;
+        var bad = FirstBad(tensor.Datatype, data, expected.AllowsMissing, allowsInfinite);
+        if (bad is { } found)
+            throw Error(
+                model,
+                $"input '{tensor.Name}': expected {found.Expected} values, got {found.Value} at element {found.Index}."
+            );
+    }
+
+    private static void CheckBytes(ModelVersionId model, InferenceTensor tensor, long elements)
+    {
+        var data = tensor.Data.Span;
+        var offset = 0;
+        for (long i = 0; i < elements; i++)
+        {
+            if (
+                data.Length - offset < sizeof(uint)
+                || BinaryPrimitives.ReadUInt32LittleEndian(data[offset..])
+                    > data.Length - offset - sizeof(uint)
+            )
+                throw Error(
+                    model,
+                    $"input '{tensor.Name}': expected {elements} BYTES elements, each a uint32 length followed by its bytes; the data ends inside element {i}."
+                );
+            offset += sizeof(uint) + (int)BinaryPrimitives.ReadUInt32LittleEndian(data[offset..]);
+        }
+        if (offset != data.Length)
+            throw Error(
+                model,
+                $"input '{tensor.Name}': expected {offset} bytes for {elements} BYTES elements, got {data.Length}."
+            );
+    }
+
+    private static (long Index, string Expected, string Value)? FirstBad(
+        string datatype,
+        ReadOnlySpan<byte> data,
+        bool allowsMissing,
+        bool allowsInfinite
+    )
+    {
+        var expected = allowsMissing ? "finite (NaN: missing)" : "finite";
+        switch (datatype)
+        {
+            case "FP32":
+                return First(MemoryMarshal.Cast<byte, float>(data));
+            case "FP64":
+                return First(MemoryMarshal.Cast<byte, double>(data));
+            case "FP16":
+                return First(MemoryMarshal.Cast<byte, Half>(data));
+            case "BF16":
+                var brains = MemoryMarshal.Cast<byte, ushort>(data);
+                for (var i = 0; i < brains.Length; i++)
+                {
+                    // The upper half of a single.
+                    var value = BitConverter.UInt32BitsToSingle((uint)brains[i] << 16);
+                    if (IsBad(value))
+                        return (i, expected, $"{value}");
+                }
+                return null;
+            case "BOOL":
+                var index = data.IndexOfAnyExcept((byte)0, (byte)1);
+                return index < 0 ? null : (index, "0 or 1", $"{data[index]}");
+            default:
+                return null;
+        }
+
+        (long, string, string)? First<T>(ReadOnlySpan<T> numbers)
+            where T : IFloatingPointIeee754<T>
+        {
+            // One vectorized pass decides; the place is looked for only when there is one to name.
+            var isGood = (allowsMissing, allowsInfinite) switch
+            {
+                (true, true) => true,
+                (true, false) => !TensorPrimitives.IsInfinityAny(numbers),
+                (false, true) => !TensorPrimitives.IsNaNAny(numbers),
+                _ => TensorPrimitives.IsFiniteAll(numbers),
+            };
+            for (var i = 0; !isGood && i < numbers.Length; i++)
+            {
+                if (IsBad(numbers[i]))
+                    return (i, expected, $"{numbers[i]}");
+            }
+            return null;
+        }
+
+        bool IsBad<T>(T value)
+            where T : INumberBase<T> =>
+            T.IsNaN(value) ? !allowsMissing : T.IsInfinity(value) && !allowsInfinite;
+    }
+
+    private static void CheckBatch(
+        ModelVersionId model,
+        IReadOnlyList<TensorSignature> inputs,
+        InferenceTensor?[] tensors
+    )
+    {
+        if (inputs.Count < 2 || inputs.Any(input => input.Shape is not [< 0, ..]))
+            return;
+        for (var i = 1; i < tensors.Length; i++)
+        {
+            if (
+                tensors[0] is { } first
+                && tensors[i] is { } tensor
+                && tensor.Shape[0] != first.Shape[0]
+                && HaveSameRows(inputs[0], inputs[i])
+            )
+                throw Error(
+                    model,
+                    $"inputs have different batch sizes: '{first.Name}' has {Plurals.Count(first.Shape[0], "row")}, '{tensor.Name}' has {tensor.Shape[0]}."
+                );
+        }
+    }
+
+    // Trained here they do; another tool's model says so by a common name.
+    private static bool HaveSameRows(TensorSignature a, TensorSignature b) =>
+        a.Dimensions is null
+        || (ProbeShapes.NameOf(a, 0) is { Length: > 0 } name && name == ProbeShapes.NameOf(b, 0));
+
+    private static void CheckOutputs(
+        ModelVersionId model,
+        IReadOnlyList<TensorSignature> outputs,
+        IReadOnlyList<string> asked
+    )
+    {
+        for (var i = 0; i < asked.Count; i++)
+        {
+            if (IndexOf(outputs, asked[i], i) < 0)
+                throw Error(model, $"unknown output '{asked[i]}'; expected {Names(outputs)}.");
+            for (var j = 0; j < i; j++)
+            {
+                if (asked[j] == asked[i])
+                    throw Error(model, $"output '{asked[i]}' was requested twice.");
+            }
+        }
+    }
+
+    // Most requests have their tensors in the signature's order: with a thousand, a search for each would cost more than the rest.
+    private static int IndexOf(IReadOnlyList<TensorSignature> tensors, string name, int place)
+    {
+        if (place < tensors.Count && tensors[place].Name == name)
+            return place;
+        for (var i = 0; i < tensors.Count; i++)
+        {
+            if (tensors[i].Name == name)
+                return i;
+        }
+        return -1;
+    }
+
+    private static string Names(IReadOnlyList<TensorSignature> tensors) =>
+        string.Join(
+            ", ",
+            tensors
+                .Take(MaxNamed)
+                .Select(tensor =>
+                    $"'{tensor.Name}' ({tensor.Datatype} {Write(tensor)}{(tensor.Optional ? ", with a default" : "")})"
+                )
+        ) + (tensors.Count > MaxNamed ? $" and {tensors.Count - MaxNamed} more" : "");
+
+    private static string Write(TensorSignature tensor) =>
+        tensor.AnyRank ? "of any shape" : Write(tensor.Shape);
+
+    private static string Write(IReadOnlyList<long> shape) => $"[{string.Join(", ", shape)}]";
+
+    private static InvalidInputException Error(ModelVersionId model, string message) =>
+        new($"model {model}: {message}");
+}

@@ -1,0 +1,40 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Configuration;
+
+namespace OrleansMl.Core.Tensors;
+
+/// <summary>What versions that were trained before signatures told of columns say in their configuration.</summary>
+public static class TrainedColumns
+{
+    /// <summary>The version's signature with the columns of its inputs and outputs, where they have other names.</summary>
+    public static ModelSignature SignatureOf(ModelVersionSnapshot version)
+    {
+        ArgumentNullException.ThrowIfNull(version);
+        var signature = version.Signature;
+        if (
+            signature.Inputs.Any(input => input.Kind is not null)
+            || version.Lineage.Config is not { } yaml
+            || !TrainingConfigParser.TryParse(yaml, out var config, out _)
+        )
+            return signature;
+        var columns = config
+            .Inputs.Select(input => (input.Name, input.Column))
+            .Concat(config.Outputs.Select(output => (output.Name, output.Column)))
+            .Where(feature => feature.Name != feature.Column)
+            .DistinctBy(feature => feature.Name)
+            .ToDictionary(feature => feature.Name, feature => feature.Column);
+        return columns.Count == 0
+            ? signature
+            : signature with
+            {
+                Inputs = [.. signature.Inputs.Select(Known)],
+                Outputs = [.. signature.Outputs.Select(Known)],
+            };
+
+        TensorSignature Known(TensorSignature tensor) =>
+            tensor with
+            {
+                Column = tensor.Column ?? columns.GetValueOrDefault(tensor.Name),
+            };
+    }
+}

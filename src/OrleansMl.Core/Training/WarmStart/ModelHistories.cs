@@ -1,0 +1,133 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Training.WarmStart;
+
+/// <summary>Reads a model's history off its versions.</summary>
+public static class ModelHistories
+{
+    private static readonly string[] Judges = ["test", "validation", "cross_validation"];
+
+    private static readonly string[] Scores =
+    [
+        MetricNames.Accuracy,
+        MetricNames.R2,
+        MetricNames.Matched,
+    ];
+
+    /// <summary>Makes it.</summary>
+    /// <param name="model">The model.</param>
+    /// <param name="versions">Newest first.</param>
+    public static ModelHistory Of(string model, IReadOnlyList<ModelVersionSnapshot> versions)
+    {
+        ArgumentNullException.ThrowIfNull(versions);
+        var metric =
+            versions
+                .Select(JudgeOf)
+                .OfType<Evaluation>()
+                .SelectMany(evaluation => evaluation.Metrics.Keys)
+                .FirstOrDefault(IsScore)
+            ?? MetricNames.Accuracy;
+        var forgetting =
+            metric[..^Scores.First(score => IsScoreOf(metric, score)).Length]
+            + MetricNames.Forgetting;
+        if (versions.Select(JudgeOf).FirstOrDefault() is { } newest)
+            metric = RankingInPlaceOf(metric, newest) ?? metric;
+        return new ModelHistory
+        {
+            Model = model,
+            Metric = metric,
+            Versions =
+            [
+                .. versions.Select(version =>
+                {
+                    var judged = JudgeOf(version);
+                    var isOnline = IsOnline(version);
+                    return new ModelHistoryVersion
+                    {
+                        Version = version.Id.Version,
+                        Parent = version.Lineage.Parent,
+                        Dataset = SourceOf(version),
+                        CreatedAt = version.CreatedAt,
+                        Score = Find(judged?.Metrics, metric),
+                        Forgetting = Find(judged?.Metrics, forgetting),
+                        Parts = judged is null || isOnline ? [] : PartsOf(version, judged),
+                        IsScoredOnEvents = isOnline,
+                    };
+                }),
+            ],
+        };
+    }
+
+    /// <summary>Of a training that went on from a version: its scores on the rows that this version knew, and on the new ones.</summary>
+    public static IEnumerable<(bool IsNew, EvaluationPart Part)> OldAndNew(Evaluation evaluation)
+    {
+        ArgumentNullException.ThrowIfNull(evaluation);
+        if (evaluation.Since is not { } since)
+            yield break;
+        // The largest parts on either side.
+        if (
+            evaluation.Parts.Where(part => part.Until <= since).MaxBy(part => part.Examples) is
+            { } old
+        )
+            yield return (false, old);
+        if (
+            evaluation.Parts.Where(part => part.From > since).MaxBy(part => part.Examples) is
+            { } fresh
+        )
+            yield return (true, fresh);
+    }
+
+    /// <summary>A part's score, or null.</summary>
+    public static double? Find(IReadOnlyDictionary<string, double>? metrics, string metric) =>
+        metrics is not null && metrics.TryGetValue(metric, out var value) ? value : null;
+
+    /// <summary>Rows of a single dataset version have no parts: they are one.</summary>
+    private static IReadOnlyList<EvaluationPart> PartsOf(
+        ModelVersionSnapshot version,
+        Evaluation judged
+    ) =>
+        judged.Parts.Count > 0 || SourceOf(version) is not { Version: var only }
+            ? judged.Parts
+            :
+            [
+                new EvaluationPart
+                {
+                    From = only,
+                    Until = only,
+                    Examples = judged.Examples,
+                    Metrics = judged.Metrics,
+                },
+            ];
+
+    // Parts are numbered by the versions of the source, not by those of the rows joined with features.
+    private static DatasetVersionId? SourceOf(ModelVersionSnapshot version) =>
+        version.Lineage.Data?.Source ?? version.Lineage.Dataset;
+
+    private static bool IsOnline(ModelVersionSnapshot version) =>
+        version.Lineage.Config is { } yaml
+        && TrainingConfigParser.TryParse(yaml, out var config, out _)
+        && config.Online is not null;
+
+    private static Evaluation? JudgeOf(ModelVersionSnapshot version) =>
+        Judges
+            .Select(split => version.Evaluations.FirstOrDefault(e => e.Split == split))
+            .FirstOrDefault(evaluation => evaluation is not null);
+
+    /// <summary>Returns the name of ROC AUC when the metric is the accuracy of imbalanced classes; otherwise null.</summary>
+    private static string? RankingInPlaceOf(string metric, Evaluation evaluation) =>
+        evaluation
+            .Outputs.Where(output => ClassImbalance.IsMarked(output.Value.TrainingCounts))
+            .Select(output => MetricNames.Prefix(output.Key, evaluation.Outputs.Count))
+            .Where(prefix => metric == prefix + MetricNames.Accuracy)
+            .Select(prefix => prefix + MetricNames.RocAuc)
+            .FirstOrDefault(evaluation.Metrics.ContainsKey);
+
+    private static bool IsScore(string metric) => Scores.Any(score => IsScoreOf(metric, score));
+
+    private static bool IsScoreOf(string metric, string score) =>
+        metric == score || metric.EndsWith($"_{score}", StringComparison.Ordinal);
+}

@@ -1,0 +1,68 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
+
+namespace OrleansMl.Core.Training.WarmStart;
+
+/// <summary>The version that a training goes on from, as planning needs it.</summary>
+/// <param name="Version">Its name, for people.</param>
+/// <param name="Plan">Its network.</param>
+/// <param name="Dataset">What it was trained on; null: not known.</param>
+public sealed record ModelStart(string Version, ModelPlan Plan, DatasetVersionId? Dataset)
+{
+    /// <summary>Its ONNX graph, if that is what is trained; null for a configured model.</summary>
+    public GraphStart? Graph { get; init; }
+
+    /// <summary>For inputs and outputs that <see cref="FeatureMatching"/> renamed: the prefix of their arrays in the weights file, by the prefix in <see cref="Plan"/>.</summary>
+    internal IReadOnlyDictionary<string, string> StoredPrefixes { get; init; } =
+        new Dictionary<string, string>();
+
+    /// <summary>Returns the name that an array, or a prefix of arrays, has in this version's weights file.</summary>
+    public string StoredName(string name)
+    {
+        foreach (var (prefix, stored) in StoredPrefixes)
+        {
+            if (LearningRateMultipliers.Covers(prefix, name))
+                return stored + name[prefix.Length..];
+        }
+        return name;
+    }
+
+    /// <summary>Returns the names of its inputs by column.</summary>
+    internal Dictionary<string, string> InputNames() =>
+        Plan.Inputs.DistinctBy(input => input.Column).ToDictionary(i => i.Column, i => i.Name);
+
+    /// <summary>Returns the types that inferred inputs inherit, by column; null without <see cref="KeepsInputTypes"/>.</summary>
+    internal Dictionary<string, FeatureType>? InputTypes() =>
+        KeepsInputTypes
+            ? Plan
+                .Inputs.DistinctBy(input => input.Column)
+                .ToDictionary(i => i.Column, i => FeatureMatching.TypeOf(i.Transform))
+            : null;
+
+    /// <summary>If its dataset is split by time: the end of the rows that it was trained on.</summary>
+    public SplitBoundary? TrainedUntil { get; init; }
+
+    /// <summary>Whether the version was cross-validated, and therefore also trained on the validation rows.</summary>
+    public bool IsCrossValidated { get; init; }
+
+    /// <summary>Whether inferred input types and omitted tree settings are inherited from the version. False for runs that release 0.2.0 submitted or may resume.</summary>
+    public bool KeepsInputTypes { get; init; }
+
+    /// <summary>Its input of a name, or null.</summary>
+    public InputPlan? Input(string name) => Plan.Inputs.FirstOrDefault(input => input.Name == name);
+
+    /// <summary>Its output of a name, or null.</summary>
+    public HeadPlan? Head(string name) => Plan.Heads.FirstOrDefault(head => head.Name == name);
+
+    /// <summary>Whether a version of a dataset holds rows that this one was trained on.</summary>
+    public bool Knows(DatasetManifest dataset) =>
+        Dataset is { } known && dataset is not null && known.Name == dataset.Id.Name;
+
+    /// <summary>Rows that a dataset gained since, of all splits.</summary>
+    public long NewRowsOf(DatasetManifest dataset) =>
+        dataset
+            .Shards.Where(shard => shard.SinceVersion > Dataset?.Version)
+            .Sum(shard => shard.Rows);
+}

@@ -1,0 +1,230 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Kinds;
+
+namespace OrleansMl.Core.Training.WarmStart;
+
+/// <summary>Whether a configuration can go on from a version on a dataset, and what that comes to.</summary>
+internal static class StartRules
+{
+    /// <summary>Reports what can't be, before anything is planned.</summary>
+    public static void Check(
+        TrainingConfig config,
+        DatasetManifest dataset,
+        ModelStart? start,
+        PlanReading reading
+    )
+    {
+        var keys = config.GraphKeys.Where(key =>
+            !config.TrainsEncoders || key is not ("lora" or "trainer.precision")
+        );
+        foreach (var key in start?.Graph is null ? keys : [])
+            reading.ReportKey(
+                key,
+                "this setting applies only to the fine-tuning of an imported ONNX model; name one in start_from, or remove the setting."
+                    + (
+                        key is "lora" or "trainer.precision"
+                            ? " It also applies to a trainable pretrained encoder."
+                            : ""
+                    )
+            );
+
+        if (config.StartFrom is null)
+            return;
+        if (start is null)
+        {
+            reading.ReportKey(
+                "",
+                "start_from",
+                "a warm start needs the model registry of a cluster, which is not available to this run; remove this setting."
+            );
+            return;
+        }
+        if (start.Plan.IsKernel())
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"{start.Version} is a kernel model, which cannot be fine-tuned; remove start_from to train it again on all rows."
+            );
+        else if (config.ModelType is ModelKind.Trees != start.Plan.Trees is not null)
+            reading.ReportKey(
+                "",
+                "start_from",
+                start.Plan.Trees is null
+                    ? $"{start.Version} is a neural network, so it cannot warm-start boosted trees; choose another version, or change model_type."
+                    : $"{start.Version} is a boosted tree model; set 'model_type: trees' to fine-tune it. The model type is not inherited, and defaults to a neural network."
+            );
+        if (config.Trainer.Optimizer.Kind is OptimizerKind.Newton)
+            reading.ReportKey(
+                "trainer.optimizer",
+                "type",
+                "the newton optimizer converges to the same weights from any starting point, so a warm start has no effect; remove start_from, or use adam."
+            );
+        if (config.CrossValidation is not null)
+            CheckFolds(dataset, start, reading);
+        if (config.Rows is LearntRows.All)
+            return;
+        if (!start.Knows(dataset))
+            reading.ReportKey(
+                "",
+                "rows",
+                start.Dataset is { } other
+                    ? $"{start.Version} was trained on {other}, so there is no way to tell which rows of {dataset.Id} are new; remove 'rows: new' to train on all rows."
+                    : $"the training dataset of {start.Version} is unknown, so the new rows cannot be identified; remove 'rows: new' to train on all rows."
+            );
+        else if (start.NewRowsOf(dataset) == 0)
+            reading.ReportKey(
+                "",
+                "rows",
+                $"{dataset.Id} has no new rows since {start.Version} was trained on {start.Dataset}; append rows to the dataset, or remove 'rows: new'."
+            );
+    }
+
+    /// <summary>Resolves <c>rows: new</c> for an imported graph that was never trained here: every row is new, and there is nothing to forget.</summary>
+    public static (TrainingConfig Config, IReadOnlyList<string> Notes) ResolveNewRows(
+        TrainingConfig config,
+        ModelStart? start
+    ) =>
+        config.Rows is LearntRows.New && start is { Graph: not null, Dataset: null }
+            ? (
+                config with
+                {
+                    Rows = LearntRows.All,
+                    Replay = null,
+                    Consolidation = 0,
+                    Distillation = 0,
+                },
+                [
+                    $"{start.Version} was imported, so all rows are new to it. This run trains on all of them, without replay, consolidation or distillation.",
+                ]
+            )
+            : (config, []);
+
+    private static void CheckFolds(DatasetManifest dataset, ModelStart start, PlanReading reading)
+    {
+        if (start.Graph is null)
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"cross-validation and searches can start only from an imported ONNX model, but {start.Version} is a configured model; remove start_from, or train without cross-validation."
+            );
+        else if (start.Knows(dataset))
+            reading.ReportKey(
+                "",
+                "start_from",
+                $"{start.Version} was trained on {start.Dataset}, so it has seen rows that the folds hold out, and their scores would be too good. Start from the imported version instead."
+            );
+    }
+
+    /// <summary>How the planned network goes on from the version.</summary>
+    public static Continuation? Continue(
+        TrainingConfig config,
+        ModelPlan model,
+        ModelStart start,
+        PlanReading reading
+    )
+    {
+        if (config.StartFrom is not { } from)
+            return null;
+        var weights = WeightTransfer.Of(model, start.Plan, from.Take);
+        if (model.Trees is not null)
+            return CheckTrees(model, start, weights, reading)
+                ? new Continuation(start, weights, new LearningRateMultipliers(from))
+                {
+                    Since = SinceOf(config, start),
+                    Replay = config.Replay ?? 0,
+                }
+                : null;
+        if (weights.Parameters.Count == 0 && model.Graph is null)
+            return reading.Refuse<Continuation>(
+                "",
+                "start_from",
+                $"no weights of {start.Version} are compatible with this network. That version reads the columns {Names(start.Plan.Inputs.Select(i => i.Column))}. Use at least one of these columns with the same type and encoder, or remove start_from."
+            );
+        // A graph's parts were checked before its frozen parameters were left out of the plan.
+        foreach (var part in model.Graph is null ? from.Rates.Keys : [])
+        {
+            if (
+                !ParameterNames
+                    .Of(model)
+                    .Any(p => p.Trained && LearningRateMultipliers.Covers(part, p.Name))
+            )
+                reading.ReportKey(
+                    "start_from.rates",
+                    part,
+                    $"the network has no trainable part '{part}'{NearestName.Hint(part, LearningRateMultipliers.NamesOf(model))}"
+                );
+        }
+        var rates = new LearningRateMultipliers(from, model.Graph?.AllWeights());
+        if (ParameterNames.Of(model).Where(p => p.Trained).All(p => rates.Of(p.Name, 1) == 0))
+            reading.ReportKey(
+                "start_from",
+                "rates",
+                "every part of the network is frozen, so nothing would be trained; give at least one part a learning rate multiplier above 0."
+            );
+        if (config is { Consolidation: > 0 } or { Distillation: > 0 } && weights.Heads.Count == 0)
+            reading.ReportKey(
+                "",
+                config.Consolidation > 0 ? "consolidation" : "distillation",
+                $"this setting keeps the new model's predictions close to those of {start.Version}, but the two models have no output in common. Use the same output name as in the earlier model, or remove the setting."
+            );
+        return new Continuation(start, weights, rates)
+        {
+            Since = SinceOf(config, start),
+            Replay = config.Replay ?? 0,
+            Consolidation = config.Consolidation,
+            Distillation = config.Distillation,
+        };
+    }
+
+    /// <summary>Reports what existing trees, which a warm start never changes, can't do.</summary>
+    private static bool CheckTrees(
+        ModelPlan model,
+        ModelStart start,
+        WeightTransfer weights,
+        PlanReading reading
+    )
+    {
+        var lacking = start
+            .Plan.Inputs.Where(input => !weights.Inputs.Contains(input.Name))
+            .ToList();
+        var changed = FeatureMatching.FindTypeChanges(model, start, weights);
+        var changes = changed.Count == 0 ? "" : $" (changed: {string.Join(", ", changed.Values)})";
+        if (lacking.Count > 0)
+            Report(
+                $"the trees of {start.Version} also need the columns {Names(lacking.Select(input => input.Column))}. In this configuration, those inputs are missing or have a different type{changes}. Add them with their original types, or remove start_from."
+            );
+
+        foreach (var head in model.Heads.Where(head => !weights.Heads.Contains(head.Name)))
+        {
+            if (start.Head(head.Name) is { } earlier && earlier.Type == head.Type)
+                Report(
+                    $"the trees of {start.Version} predict the classes {Names(earlier.Classes)} for '{head.Name}', but that output now has the classes {Names(head.Classes)}. Use the original classes in their original order, or remove start_from."
+                );
+        }
+
+        foreach (var input in model.Inputs)
+        {
+            var direction = model.Trees!.DirectionOf(input.Name, input.Column);
+            if (
+                direction != 0
+                && start.Input(input.Name) is { } earlier
+                && start.Plan.Trees!.DirectionOf(earlier.Name, earlier.Column) != direction
+            )
+                Report(
+                    $"the trees of {start.Version} were trained without this monotone constraint on '{input.Column}', so a model that builds on them would not be monotone; remove the constraint, or remove start_from."
+                );
+        }
+        return !reading.Failed;
+
+        void Report(string message) => reading.ReportKey("", "start_from", message);
+    }
+
+    private static int? SinceOf(TrainingConfig config, ModelStart start) =>
+        config.Rows is LearntRows.New ? start.Dataset?.Version : null;
+
+    private static string Names(IEnumerable<string> names) =>
+        string.Join(", ", names.Take(10).Select(name => $"'{name}'"));
+}

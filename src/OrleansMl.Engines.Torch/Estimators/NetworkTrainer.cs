@@ -1,0 +1,133 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Estimators.Trees;
+using OrleansMl.Engines.Torch.Export.Trees;
+using OrleansMl.Engines.Torch.Solvers;
+using OrleansMl.Engines.Torch.Solvers.KernelRidge;
+using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Engines.Torch.Training.Recording;
+using OrleansMl.Engines.Torch.Training.Steps;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.Estimators;
+
+/// <summary>Lets models learn as parts of a training.</summary>
+internal sealed class NetworkTrainer(
+    AttemptInput job,
+    ITrainingObserver observer,
+    TimeProvider time,
+    Func<MicroBatcher> batcher,
+    Func<StepContext, NetworkRecorder>? record = null
+)
+{
+    /// <summary>With fewer values, threads gain little on an idle machine and wait for each other on a busy one.</summary>
+    private const long ManyValues = 1_000_000;
+
+    /// <summary>The progress before the first step.</summary>
+    public static readonly TrainingProgress Nothing = new()
+    {
+        Step = 0,
+        TotalSteps = 0,
+        Epoch = 0,
+        Epochs = 0,
+    };
+
+    /// <summary>Returns whether <see cref="Learn"/> uses LibTorch for a model.</summary>
+    public static bool NeedsTorch(TrainingPlan plan) =>
+        plan.Model.IsKernel()
+        || (plan.Model.Trees is null && plan.Trainer.Optimizer.Kind is not OptimizerKind.Newton);
+
+    /// <summary>Returns whether a table is too small for several threads to share one model's training.</summary>
+    public static bool IsSmall(SplitTable rows) =>
+        rows.Spill is null
+        && rows.Rows * rows.Features.Sum(column => (long)column.Store.RowBytes)
+            < ManyValues * sizeof(float);
+
+    /// <summary>Lets one learn.</summary>
+    /// <param name="plan">What it is, and how it learns.</param>
+    /// <param name="rows">Learnt from.</param>
+    /// <param name="judge">Rows that tell when it is enough.</param>
+    /// <param name="fold">See <see cref="TreeTrainer.Fold"/>.</param>
+    public IFittedModel Learn(
+        TrainingPlan plan,
+        SplitTable rows,
+        SplitTable judge,
+        TableCache? fold = null
+    )
+    {
+        if (NeedsTorch(plan))
+            return LearnNetwork(plan, rows, judge);
+        if (plan.Model.Trees is null)
+            return LinearModel.Fit(plan, rows, Pulse);
+
+        return new TreeTrainer(plan, ThreadsOf(rows), new TreesState()) { Fold = fold }.Learn(
+            rows,
+            plan.Model.Trees.EarlyStoppingRounds is null ? null : judge,
+            (_, _) =>
+            {
+                Pulse();
+                return true;
+            }
+        )!;
+    }
+
+    /// <summary>Returns a trainer that reports to another observer.</summary>
+    public NetworkTrainer WithObserver(ITrainingObserver other) =>
+        new(job, other, time, batcher, record);
+
+    /// <summary>Returns a trainer for any thread. It records no diagnostics, and gives LibTorch one thread.</summary>
+    public NetworkTrainer ForAnyThread(ITrainingObserver threadSafe) =>
+        new(
+            job,
+            threadSafe,
+            time,
+            () =>
+            {
+                torch.set_num_threads(1);
+                return batcher();
+            }
+        );
+
+    /// <summary>Threads that trees learn with: the same comes of it on any number.</summary>
+    public int ThreadsOf(SplitTable rows) =>
+        (long)rows.Rows * ((FeatureColumn.Dense)rows.Features[0]).Values.Width < ManyValues
+            ? 1
+            : job.Cores;
+
+    private void Pulse()
+    {
+        observer.Stop.ThrowIfCancellationRequested();
+        observer.OnProgress(Nothing, []);
+    }
+
+    private FittedNetwork LearnNetwork(TrainingPlan plan, SplitTable rows, SplitTable judge)
+    {
+        var none = judge.Take([]);
+        var tables = new TrainingTables(
+            rows,
+            plan.Trainer.EarlyStopping is null ? none : judge,
+            none,
+            [],
+            none
+        );
+        var alone = plan with { Checkpoints = new CheckpointConfig { EverySteps = long.MaxValue } };
+        var part = job with { ResumeFrom = null };
+        TrainingAttempt training = plan.Model.IsKernel()
+            ? new KernelTrainer(part, alone, tables, observer, time, batcher())
+            : new Trainer(
+                part,
+                alone,
+                tables,
+                observer,
+                time,
+                batcher(),
+                record: record,
+                initialize: LinearProbe.Fit
+            );
+        training.Run();
+        return new FittedNetwork(training, training.BestEpoch);
+    }
+}

@@ -1,0 +1,118 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Estimators;
+
+/// <summary>Scores answers by what is true.</summary>
+internal static class PredictionScorer
+{
+    private const double Least = 1e-15;
+
+    /// <summary>Adds the answers to some rows of a table.</summary>
+    /// <param name="heads">The outputs.</param>
+    /// <param name="answers">To the rows, an output after the other.</param>
+    /// <param name="table">Whose rows.</param>
+    /// <param name="first">The first of them.</param>
+    /// <param name="into">What they are added to.</param>
+    public static void Add(
+        IReadOnlyList<HeadPlan> heads,
+        IReadOnlyList<HeadPrediction> answers,
+        SplitTable table,
+        int first,
+        IReadOnlyList<ModelMetrics> into
+    )
+    {
+        var (loss, rows) = (0.0, 0);
+        for (var i = 0; i < heads.Count; i++)
+        {
+            var (head, answer) = (heads[i], answers[i]);
+            loss += head.Weight * Loss(head, answer, table.Targets[i], first);
+            switch (table.Targets[i])
+            {
+                case TargetColumn.Category category:
+                    int[] classes =
+                    [
+                        .. Truths(answer.Classes.Length, row => category.Classes[row][0]),
+                    ];
+                    rows = classes.Length;
+                    foreach (var metrics in into)
+                        metrics.Category(i).Add(answer.Values, answer.Classes, classes);
+                    break;
+                case TargetColumn.Binary binary:
+                    bool[] flags =
+                    [
+                        .. Truths(answer.Values.Length, row => binary.Flags[row][0] > 0.5f),
+                    ];
+                    rows = flags.Length;
+                    foreach (var metrics in into)
+                        metrics.Binary(i).Add(answer.Values, flags);
+                    break;
+                case TargetColumn.Number number:
+                    float[] values =
+                    [
+                        .. Truths(answer.Values.Length, row => number.Values[row][0]),
+                    ];
+                    rows = values.Length;
+                    foreach (var metrics in into)
+                        metrics.Number(i).Add(answer.Values, values);
+                    break;
+            }
+        }
+        foreach (var metrics in into)
+            metrics.AddLoss(loss, rows);
+
+        IEnumerable<T> Truths<T>(int count, Func<int, T> truth) =>
+            Enumerable.Range(first, count).Select(truth);
+    }
+
+    /// <summary>The mean loss of an output's answers to the rows from <paramref name="first"/> on.</summary>
+    public static double Loss(HeadPlan head, HeadPrediction answer, TargetColumn target, int first)
+    {
+        var rows = target is TargetColumn.Category ? answer.Classes.Length : answer.Values.Length;
+        var (sum, all) = (0.0, 0.0);
+        for (var row = 0; row < rows; row++)
+        {
+            (double loss, double weight) = target switch
+            {
+                TargetColumn.Category category => Of(
+                    answer.Values[(row * head.Classes.Count) + category.Classes[first + row][0]],
+                    category.Classes[first + row][0]
+                ),
+                TargetColumn.Binary binary => binary.Flags[first + row][0] > 0.5f
+                    ? Of(answer.Values[row], 1)
+                    : Of(1 - answer.Values[row], 0),
+                _ => (
+                    OfError(
+                        head,
+                        (answer.Values[row] - ((TargetColumn.Number)target).Values[first + row][0])
+                            / head.TargetScale
+                    ),
+                    1.0
+                ),
+            };
+            sum += weight * loss;
+            all += weight;
+        }
+        return all > 0 ? sum / all : 0;
+
+        (double, double) Of(double probability, int label) =>
+            (
+                -Math.Log(Math.Max(Least, probability)),
+                head.ClassWeights.Count > 0 ? head.ClassWeights[label] : 1.0
+            );
+    }
+
+    private static double OfError(HeadPlan head, double error) =>
+        head.Loss switch
+        {
+            LossKind.MeanAbsolute => Math.Abs(error),
+            LossKind.Huber when Math.Abs(error) > head.HuberDelta => head.HuberDelta
+                * (Math.Abs(error) - (head.HuberDelta / 2)),
+            LossKind.Huber => error * error / 2,
+            LossKind.Quantile => NumberMetrics.Miss(error, head.Share!.Value),
+            _ => error * error,
+        };
+}

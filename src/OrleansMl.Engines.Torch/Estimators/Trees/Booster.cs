@@ -1,0 +1,166 @@
+using System.Text;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>Trees that are being learnt, one iteration after the other.</summary>
+internal sealed unsafe class Booster : IDisposable
+{
+    private const int TypicalTextBytes = 4 << 20;
+
+    private nint _handle;
+
+    /// <summary>Begins without trees.</summary>
+    public Booster(TreeRows rows, string parameters) =>
+        LightGbm.Check(LightGbm.LGBM_BoosterCreate(rows.Handle, parameters, out _handle));
+
+    private Booster(nint handle) => _handle = handle;
+
+    /// <summary>The threads for predictions. LightGBM keeps one thread count per process, so this also applies to the next iteration.</summary>
+    public int PredictionThreads { get; set; } = 1;
+
+    /// <summary>The loss on the rows that are learnt from.</summary>
+    public double Loss => LossOn(0);
+
+    /// <summary>The loss on the rows of <see cref="Validate"/>.</summary>
+    public double ValidationLoss => LossOn(1);
+
+    /// <summary>Scores each further tree on rows that have the bins of the training rows.</summary>
+    public void Validate(TreeRows rows) =>
+        LightGbm.Check(LightGbm.LGBM_BoosterAddValidData(_handle, rows.Handle));
+
+    /// <summary>The answers to the rows that are learnt from, as probabilities or numbers: rows × classes.</summary>
+    public float[] AnswerLearnt(int classes)
+    {
+        LightGbm.Check(LightGbm.LGBM_BoosterGetNumPredict(_handle, 0, out var count));
+        var byClass = new double[count];
+        ReadTrainingScores(byClass);
+        var rows = byClass.Length / classes;
+        var answers = new float[byClass.Length];
+        for (var i = 0; i < answers.Length; i++)
+            answers[i] = (float)byClass[(i % classes * rows) + (i / classes)];
+        return answers;
+    }
+
+    /// <summary>Writes the training rows' predictions as classes × rows. With a custom objective they are raw scores.</summary>
+    public void ReadTrainingScores(double[] scores)
+    {
+        fixed (double* result = scores)
+            LightGbm.Check(LightGbm.LGBM_BoosterGetPredict(_handle, 0, out _, result));
+    }
+
+    /// <summary>Reads trees that were written.</summary>
+    public static Booster Read(string text)
+    {
+        LightGbm.Check(LightGbm.LGBM_BoosterLoadModelFromString(text, out _, out var handle));
+        return new Booster(handle);
+    }
+
+    /// <summary>Puts earlier trees before those that were learnt here.</summary>
+    public void Follow(Booster before) =>
+        LightGbm.Check(LightGbm.LGBM_BoosterMerge(_handle, before._handle));
+
+    /// <summary>Learns the next trees; false when no decision is worth one any more.</summary>
+    public bool Learn()
+    {
+        LightGbm.Check(LightGbm.LGBM_BoosterUpdateOneIter(_handle, out var isFinished));
+        return isFinished == 0;
+    }
+
+    /// <summary>Adds an iteration for a custom objective's derivatives, as classes × rows; returns false if no split improves the loss.</summary>
+    public bool Learn(float[] gradients, float[] hessians)
+    {
+        int isFinished;
+        fixed (float* first = gradients)
+        fixed (float* second = hessians)
+            LightGbm.Check(
+                LightGbm.LGBM_BoosterUpdateOneIterCustom(_handle, first, second, out isFinished)
+            );
+        return isFinished == 0;
+    }
+
+    /// <summary>Changes parameters for the trees that come.</summary>
+    public void Change(string parameters) =>
+        LightGbm.Check(LightGbm.LGBM_BoosterResetParameter(_handle, parameters));
+
+    /// <summary>Adds some iterations' answers, without what they begin with, to rows × classes.</summary>
+    /// <param name="features">Row after row.</param>
+    /// <param name="width">Features of a row.</param>
+    /// <param name="first">The first iteration.</param>
+    /// <param name="count">How many.</param>
+    /// <param name="scores">What they are added to.</param>
+    public void Add(
+        ReadOnlySpan<float> features,
+        int width,
+        int first,
+        int count,
+        Span<double> scores
+    )
+    {
+        var answers = new double[scores.Length];
+        fixed (float* data = features)
+        fixed (double* result = answers)
+            LightGbm.Check(
+                LightGbm.LGBM_BoosterPredictForMat(
+                    _handle,
+                    data,
+                    LightGbm.Single,
+                    features.Length / width,
+                    width,
+                    1,
+                    LightGbm.RawScore,
+                    first,
+                    count,
+                    $"num_threads={PredictionThreads}",
+                    out _,
+                    result
+                )
+            );
+        for (var i = 0; i < answers.Length; i++)
+            scores[i] += answers[i];
+    }
+
+    /// <summary>The first iterations in LightGBM's own text.</summary>
+    public string Write(int iterations)
+    {
+        // Asking for the length alone would format the whole model once more.
+        var text = GC.AllocateUninitializedArray<byte>(TypicalTextBytes);
+        var length = WriteTo(text, iterations);
+        if (length > text.Length)
+            WriteTo(text = new byte[length], iterations);
+        return Encoding.UTF8.GetString(text.AsSpan(0, (int)length - 1));
+    }
+
+    private double LossOn(int dataset)
+    {
+        // As many as the parameters name metrics: one.
+        double loss;
+        LightGbm.Check(LightGbm.LGBM_BoosterGetEval(_handle, dataset, out _, &loss));
+        return loss;
+    }
+
+    /// <summary>Writes the text if it fits, and returns its length including the final zero.</summary>
+    private long WriteTo(byte[] text, int iterations)
+    {
+        long length;
+        fixed (byte* place = text)
+            LightGbm.Check(
+                LightGbm.LGBM_BoosterSaveModelToString(
+                    _handle,
+                    0,
+                    iterations,
+                    0,
+                    text.Length,
+                    out length,
+                    place
+                )
+            );
+        return length;
+    }
+
+    public void Dispose()
+    {
+        if (_handle != 0)
+            _ = LightGbm.LGBM_BoosterFree(_handle);
+        _handle = 0;
+    }
+}

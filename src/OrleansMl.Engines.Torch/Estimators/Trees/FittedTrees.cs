@@ -1,0 +1,171 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>Trees that have learnt.</summary>
+internal sealed class FittedTrees(
+    ModelPlan plan,
+    IReadOnlyList<HeadTrees> heads,
+    IReadOnlyList<Booster> boosters,
+    IReadOnlyList<int> iterations
+) : IFittedModel
+{
+    /// <summary>Rows that are answered at a time.</summary>
+    private const int ChunkRows = 1_024;
+
+    public double Length => iterations.Average();
+
+    /// <summary>The number of boosting rounds of each output.</summary>
+    public IReadOnlyList<int> Rounds => iterations;
+
+    public TrainedModelParameters Trained =>
+        new(plan, [])
+        {
+            Trees = plan
+                .Heads.Select((head, i) => (head.Name, Trees: heads[i]))
+                .ToDictionary(pair => pair.Name, pair => pair.Trees),
+        };
+
+    /// <summary>The rows that it learnt from,</summary>
+    public SplitTable? LearntRows { get; init; }
+
+    /// <summary>and its answers to them by output, where learning left them.</summary>
+    public IReadOnlyList<HeadPrediction?> LearntAnswers { get; init; } = [];
+
+    public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows) =>
+        [
+            .. plan.Heads.Select(
+                (head, i) =>
+                {
+                    if (
+                        (table == LearntRows || table == LearntRows?.Prefix)
+                        && (first, rows) == (0, table.Rows)
+                        && LearntAnswers[i] is { } stored
+                    )
+                        return Take(stored, rows);
+                    var scores = new double[rows * heads[i].Begin.Length];
+                    for (var place = 0; place < scores.Length; place++)
+                        scores[place] = heads[i].Begin[place % heads[i].Begin.Length];
+                    if (iterations[i] > 0)
+                        Add(boosters[i], table, first, rows, 0, iterations[i], scores);
+                    return Answer(head, scores);
+                }
+            ),
+        ];
+
+    /// <summary>Adds the answers of some iterations' trees to rows × classes.</summary>
+    public static void Add(
+        Booster booster,
+        SplitTable table,
+        int first,
+        int rows,
+        int iteration,
+        int iterations,
+        double[] scores
+    )
+    {
+        if (rows == 0)
+            return;
+        var features = ((FeatureColumn.Dense)table.Features[0]).Values;
+        var classes = scores.Length / rows;
+        var chunk = new float[Math.Min(ChunkRows, rows) * features.Width];
+        for (var start = 0; start < rows; start += ChunkRows)
+        {
+            var count = Math.Min(ChunkRows, rows - start);
+            for (var i = 0; i < count; i++)
+                features[first + start + i].CopyTo(chunk.AsSpan(i * features.Width));
+            booster.Add(
+                chunk.AsSpan(0, count * features.Width),
+                features.Width,
+                iteration,
+                iterations,
+                scores.AsSpan(start * classes, count * classes)
+            );
+        }
+    }
+
+    /// <summary>What sums of trees say, as the exported graph says it.</summary>
+    public static HeadPrediction Answer(HeadPlan head, double[] scores)
+    {
+        switch (head.Type)
+        {
+            case FeatureType.Category when head.Classes.Count == 2:
+                return OfTwo(head, [.. scores.Select(Logistic)]);
+            case FeatureType.Category:
+                var width = head.Classes.Count;
+                var values = new float[scores.Length];
+                var classes = new int[scores.Length / width];
+                for (var row = 0; row < classes.Length; row++)
+                {
+                    var here = scores.AsSpan(row * width, width);
+                    var (most, sum) = (double.NegativeInfinity, 0.0);
+                    foreach (var score in here)
+                        most = Math.Max(most, score);
+                    foreach (var score in here)
+                        sum += Math.Exp(score - most);
+                    for (var c = 0; c < width; c++)
+                        values[(row * width) + c] = (float)(Math.Exp(here[c] - most) / sum);
+                    classes[row] = head.ClassOf(values.AsSpan(row * width, width));
+                }
+                return new HeadPrediction(values, classes);
+            case FeatureType.Binary:
+                return new HeadPrediction([.. scores.Select(Logistic)], []);
+            default:
+                return new HeadPrediction(
+                    [
+                        .. scores.Select(score =>
+                            ((float)score * head.TargetScale) + head.TargetShift
+                        ),
+                    ],
+                    []
+                );
+        }
+    }
+
+    /// <summary>What a booster says of the rows that it has just learnt from.</summary>
+    public static HeadPrediction AnswerLearnt(HeadPlan head, Booster booster)
+    {
+        var answers = booster.AnswerLearnt(head.Classes.Count > 2 ? head.Classes.Count : 1);
+        return head.Type switch
+        {
+            FeatureType.Category when head.Classes.Count == 2 => OfTwo(head, answers),
+            FeatureType.Number => new HeadPrediction(
+                [.. answers.Select(answer => (answer * head.TargetScale) + head.TargetShift)],
+                []
+            ),
+            _ => HeadPrediction.Of(head, answers),
+        };
+    }
+
+    public void Dispose()
+    {
+        foreach (var booster in boosters)
+            booster.Dispose();
+    }
+
+    private HeadPrediction Take(HeadPrediction stored, int rows)
+    {
+        if (rows == LearntRows!.Rows)
+            return stored;
+
+        var width = stored.Values.Length / LearntRows.Rows;
+        return new HeadPrediction(
+            stored.Values[..(rows * width)],
+            stored.Classes.Length == 0 ? [] : stored.Classes[..rows]
+        );
+    }
+
+    private static HeadPrediction OfTwo(HeadPlan head, float[] ofSecond) =>
+        HeadPrediction.Of(
+            head,
+            [.. ofSecond.SelectMany(probability => new[] { 1 - probability, probability })]
+        );
+
+    private static float Logistic(double score) => (float)(1 / (1 + Math.Exp(-score)));
+}

@@ -1,0 +1,59 @@
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>Prepares a warm start of trees for classes that the start version did not know.</summary>
+internal static class NewClasses
+{
+    /// <summary>
+    /// Bounds each leaf's value. The earlier trees are confidently wrong on rows of a new class; the Hessian is near zero there, and an unbounded
+    /// Newton step would overshoot by orders of magnitude.
+    /// </summary>
+    public const string Parameters = "max_delta_step=5 ";
+
+    /// <summary>Scores further than this from the earlier classes' give a probability of 0 or 1.</summary>
+    private const double ScoreRange = 35;
+
+    private const int Bisections = 24;
+
+    /// <summary>Returns whether trees have a class that they never predict yet.</summary>
+    public static bool AreIn(HeadTrees trees) => trees.Begin.Contains(HeadTrees.Impossible);
+
+    /// <summary>Gives each new class the initial score at which its mean probability equals its frequency in the training rows.</summary>
+    public static HeadTrees Initialize(HeadTrees trees, SplitTable rows, TreeTarget target)
+    {
+        if (!AreIn(trees))
+            return trees;
+        double[] known = [.. trees.Answer(rows).Chunk(trees.Begin.Length).Select(LogSumExp)];
+        return new HeadTrees(
+            [
+                .. trees.Begin.Select(
+                    (score, index) =>
+                        double.IsFinite(score)
+                            ? score
+                            : ScoreFor(Math.Exp(target.Begin[index]), known)
+                ),
+            ],
+            trees.Text
+        );
+    }
+
+    private static double ScoreFor(double frequency, double[] known)
+    {
+        var (low, high) = (known.Min() - ScoreRange, known.Max() + ScoreRange);
+        for (var i = 0; i < Bisections; i++)
+        {
+            var middle = (low + high) / 2;
+            var probability = known.Average(others => 1 / (1 + Math.Exp(others - middle)));
+            (low, high) = probability < frequency ? (middle, high) : (low, middle);
+        }
+        return low;
+    }
+
+    private static double LogSumExp(double[] scores)
+    {
+        var largest = scores.Max();
+        return largest + Math.Log(scores.Sum(score => Math.Exp(score - largest)));
+    }
+}

@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Text;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Configuration.Kinds;
+using OrleansMl.Updates.Numbers;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>A configuration in LightGBM's words.</summary>
+internal static class TreeParameters
+{
+    /// <summary>What the rows are put into bins by, and trees are learnt by.</summary>
+    public static string Of(ModelPlan plan, TrainerConfig trainer, int threads)
+    {
+        var trees = plan.Trees!;
+        var text = new StringBuilder();
+        Add("num_threads", threads);
+        Add("seed", trainer.Seed & int.MaxValue);
+        // Which of the two is quicker the library would find out by the clock, and other bits would come of it.
+        text.Append("deterministic=true force_col_wise=true verbosity=-1 ");
+        // Of few rows no input may be worth a decision: that is a tree with one leaf, not an error.
+        text.Append("feature_pre_filter=false ");
+        Add("learning_rate", trees.LearningRate);
+        Add("num_leaves", trees.NumLeaves);
+        Add("max_depth", trees.MaxDepth ?? -1);
+        Add("min_data_in_leaf", trees.MinDataInLeaf);
+        Add("min_sum_hessian_in_leaf", trees.MinSumHessianInLeaf);
+        Add("feature_fraction", trees.FeatureFraction);
+        Add("bagging_fraction", Share(trees, 2));
+        Add("bagging_freq", trees.BaggingFraction < 1 ? 1 : 0);
+        Add("lambda_l1", trees.LambdaL1);
+        Add("lambda_l2", trees.LambdaL2);
+        Add("min_gain_to_split", trees.MinGainToSplit);
+        Add("max_bin", trees.MaxBin);
+        Add("cat_smooth", trees.CatSmooth);
+        Add("min_data_per_group", trees.MinDataPerGroup);
+        if (trees.ExtraTrees)
+            text.Append("extra_trees=true ");
+        List<int> categories = [];
+        List<int> directions = [];
+        foreach (var input in plan.Inputs)
+        {
+            if (input.Transform is CategoryTransform)
+                categories.Add(directions.Count);
+            directions.AddRange(
+                Enumerable.Repeat(trees.DirectionOf(input.Name, input.Column), input.Width)
+            );
+        }
+        if (categories.Count > 0)
+            text.Append($"categorical_feature={string.Join(',', categories)} ");
+        if (directions.Exists(direction => direction != 0))
+            text.Append($"monotone_constraints={string.Join(',', directions)} ");
+        return text.ToString();
+
+        void Add(string key, IFormattable value) =>
+            text.Append($"{key}={value.ToString(null, CultureInfo.InvariantCulture)} ");
+    }
+
+    /// <summary>What one output is learnt by.</summary>
+    public static string Of(HeadPlan head) =>
+        head.Loss switch
+        {
+            // One of two is a yes or no: half the trees.
+            LossKind.CrossEntropy when head.Classes.Count > 2 =>
+                $"objective=multiclass metric=multi_logloss num_class={head.Classes.Count}",
+            LossKind.CrossEntropy or LossKind.BinaryCrossEntropy =>
+                "objective=binary metric=binary_logloss",
+            LossKind.MeanSquared => "objective=regression metric=l2",
+            LossKind.MeanAbsolute => "objective=regression_l1 metric=l1",
+            LossKind.Huber => string.Create(
+                CultureInfo.InvariantCulture,
+                $"objective=huber metric=huber alpha={head.HuberDelta}"
+            ),
+            LossKind.Quantile => string.Create(
+                CultureInfo.InvariantCulture,
+                $"objective=quantile metric=quantile alpha={head.Share}"
+            ),
+            _ => throw new NotSupportedException(
+                $"Boosted trees do not support the loss {head.Loss}."
+            ),
+        };
+
+    /// <summary>
+    /// What is drawn for an iteration, as a function of its number alone: whoever goes on from a checkpoint draws the same. LightGBM draws
+    /// rows from a new seed only where their share changes; here it does by what is too little to matter.
+    /// </summary>
+    public static string? Drawn(TreesConfig trees, long seed, int iteration)
+    {
+        if (trees is { FeatureFraction: 1, BaggingFraction: 1, ExtraTrees: false })
+            return null;
+        var drawn = SplitMix64.For(seed, RandomPurpose.Trees, iteration).NextBelow(int.MaxValue);
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"feature_fraction_seed={drawn} bagging_seed={drawn} extra_seed={drawn / 2} bagging_fraction={Share(trees, iteration % 2):R}"
+        );
+    }
+
+    private static double Share(TreesConfig trees, int variant) =>
+        trees.BaggingFraction < 1 ? trees.BaggingFraction * (1 - (variant * 1e-12)) : 1;
+}

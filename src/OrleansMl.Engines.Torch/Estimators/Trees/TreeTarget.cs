@@ -1,0 +1,90 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>What the trees of an output learn of each row, and what they begin with: the best answer that knows no input.</summary>
+internal sealed class TreeTarget
+{
+    private const double Least = 1e-15;
+
+    public TreeTarget(HeadPlan head, TargetColumn target, int rows)
+    {
+        Values = new float[rows];
+        for (var row = 0; row < rows; row++)
+            Values[row] = target switch
+            {
+                TargetColumn.Category category => category.Classes[row][0],
+                TargetColumn.Binary binary => binary.Flags[row][0],
+                _ => (((TargetColumn.Number)target).Values[row][0] - head.TargetShift)
+                    / head.TargetScale,
+            };
+        if (head.ClassWeights.Count > 0)
+            Weights = [.. Values.Select(value => head.ClassWeights[(int)value])];
+        Begin = head.Type switch
+        {
+            _ when target.Probabilities is { } labels => SoftShares(head, labels, rows),
+            FeatureType.Category when head.Classes.Count > 2 => ClassShares(head.Classes.Count),
+            FeatureType.Category or FeatureType.Binary => [LogOdds()],
+            _ => [head.Loss is LossKind.MeanSquared ? Mean() : At(head.Share ?? 0.5f)],
+        };
+    }
+
+    /// <summary>A class, 0 or 1, or a scaled number.</summary>
+    public float[] Values { get; }
+
+    /// <summary>How much each row counts; null: all alike.</summary>
+    public float[]? Weights { get; }
+
+    /// <summary>A number for each class; one where there are two, or none.</summary>
+    public double[] Begin { get; }
+
+    private static double[] SoftShares(HeadPlan head, RowStore<float> labels, int rows)
+    {
+        var shares = new double[labels.Width];
+        for (var row = 0; row < rows; row++)
+        {
+            for (var k = 0; k < shares.Length; k++)
+                shares[k] +=
+                    labels[row][k] * (head.ClassWeights.Count > 0 ? head.ClassWeights[k] : 1);
+        }
+
+        var all = shares.Sum();
+        double[] logs = [.. shares.Select(share => Math.Log(Math.Max(Least, share / all)))];
+        return logs is [var negative, var positive] ? [positive - negative] : logs;
+    }
+
+    private double[] ClassShares(int classes)
+    {
+        var shares = new double[classes];
+        for (var row = 0; row < Values.Length; row++)
+            shares[(int)Values[row]] += Weights?[row] ?? 1;
+        var all = shares.Sum();
+
+        // A class without rows counts as half a row. With a share near 0, its one held-out row would dominate a fold's log loss.
+        var absent = 0.5 / Values.Length;
+        return [.. shares.Select(share => Math.Log(share > 0 ? share / all : absent))];
+    }
+
+    private double LogOdds()
+    {
+        var share = Math.Clamp(Mean(), Least, 1 - Least);
+        return Math.Log(share / (1 - share));
+    }
+
+    private double Mean()
+    {
+        var (sum, all) = (0.0, 0.0);
+        for (var row = 0; row < Values.Length; row++)
+        {
+            var weight = Weights?[row] ?? 1;
+            sum += weight * Values[row];
+            all += weight;
+        }
+        return sum / all;
+    }
+
+    /// <summary>The value below which such a share lies.</summary>
+    private double At(float share) => Values.Order().ElementAt((int)(share * Values.Length));
+}

@@ -1,0 +1,245 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>Learns the trees of each output, one after the other.</summary>
+/// <param name="plan">What is learnt, and how.</param>
+/// <param name="threads">That it may use.</param>
+/// <param name="state">Where an earlier attempt had got to.</param>
+/// <param name="start">By output, the trees of the version that it goes on from; null: it begins with nothing.</param>
+internal sealed class TreeTrainer(
+    TrainingPlan plan,
+    int threads,
+    TreesState state,
+    IReadOnlyDictionary<string, HeadTrees>? start = null
+)
+{
+    /// <summary>What LightGBM holds per bin of a column, at most: a boundary or a category.</summary>
+    private const int BytesPerBin = 48;
+
+    private readonly HeadPrediction?[] _learnt = new HeadPrediction?[plan.Model.Heads.Count];
+    private readonly int?[] _iterations = new int?[plan.Model.Heads.Count];
+
+    /// <summary>Iterations of all outputs that are done here.</summary>
+    public int Done { get; private set; }
+
+    /// <summary>Rows that are scored for the validation curve if there is no early stopping. They have no effect on the model.</summary>
+    public SplitTable? Monitored { get; init; }
+
+    /// <summary>
+    /// For a model that only scores a fold: where the fold's bins are kept. Such a model cannot be exported, because its trees are not
+    /// converted to text. Null for any other model.
+    /// </summary>
+    public TableCache? Fold { get; init; }
+
+    /// <summary>Learns.</summary>
+    /// <param name="rows">Learnt from.</param>
+    /// <param name="judge">Rows that tell when it is enough; null: the configuration does.</param>
+    /// <param name="next">Told after each iteration, with the losses where it was asked for; false: it is enough for now.</param>
+    /// <returns>The model, or null when <paramref name="next"/> ended it; the state has what was learnt.</returns>
+    public FittedTrees? Learn(
+        SplitTable rows,
+        SplitTable? judge,
+        Func<Func<TreesState>, Func<RoundLosses>, bool> next
+    )
+    {
+        LightGbm.Require();
+        var parameters = TreeParameters.Of(plan.Model, plan.Trainer, threads);
+        var means = CompleteColumns.MeansOf(plan.Model, rows);
+        var boosters = new List<Booster>();
+        Done = state.Heads.Select((head, i) => IterationsOf(head) - BegunOf(i)).Sum();
+        for (var i = 0; i < plan.Model.Heads.Count; i++)
+        {
+            var isDone = i < state.Heads.Count - (state.IsUnderWay ? 1 : 0);
+            var booster = isDone
+                ? Booster.Read(state.Heads[i].Text)
+                : Learn(i, rows, judge, parameters, means, next);
+            if (booster is null)
+            {
+                boosters.ForEach(learnt => learnt.Dispose());
+                return null;
+            }
+            boosters.Add(booster);
+        }
+
+        int[] iterations =
+        [
+            .. state.Heads.Select((head, i) => _iterations[i] ?? IterationsOf(head)),
+        ];
+        return new FittedTrees(plan.Model, state.Heads, boosters, iterations)
+        {
+            LearntRows = rows,
+            LearntAnswers = _learnt,
+        };
+    }
+
+    private Booster? Learn(
+        int index,
+        SplitTable rows,
+        SplitTable? judge,
+        string parameters,
+        Dictionary<int, double> means,
+        Func<Func<TreesState>, Func<RoundLosses>, bool> next
+    )
+    {
+        var head = plan.Model.Heads[index];
+        var binned = Bin(rows, index, parameters, reference: null);
+        using var ownBins = Unkept(binned);
+        var target = new TreeTarget(head, rows.Targets[index], rows.Rows);
+        binned.SetTargets(target);
+        var (before, isNew) = (state.Heads.LastOrDefault(), !state.IsUnderWay);
+        var started = start?.GetValueOrDefault(head.Name);
+        if (isNew || before is null)
+        {
+            before = started is null
+                ? new HeadTrees(target.Begin, "")
+                : NewClasses.Initialize(started, rows, target);
+            state.Heads.Add(before);
+        }
+        if (started is not null && NewClasses.AreIn(started))
+            parameters += NewClasses.Parameters;
+        state.IsUnderWay = true;
+        var first = IterationsOf(before);
+        binned.SetBegin(before.AnswerByClass(rows));
+        using var earlier = first > 0 ? Booster.Read(before.Text) : null;
+        var soft = rows.Targets[index].Probabilities is { } labels
+            ? new SoftLabelObjective(head, labels, rows.Rows)
+            : null;
+        var booster = new Booster(
+            binned,
+            parameters + (soft?.Parameters ?? TreeParameters.Of(head))
+        );
+        booster.PredictionThreads = threads;
+
+        // LightGBM scores binned rows several times faster than raw ones, but has no metric for soft labels.
+        var validation =
+            soft is null && judge is { Rows: > 0, Spill: null }
+                ? Bin(judge, index, parameters, binned)
+                : null;
+        using var ownValidation = Unkept(validation);
+        Func<int, double>? validationLoss = null;
+        if (validation is not null)
+        {
+            validation.SetTargets(new TreeTarget(head, judge!.Targets[index], judge.Rows));
+            validation.SetBegin(before.AnswerByClass(judge));
+            booster.Validate(validation);
+            validationLoss = _ => booster.ValidationLoss;
+        }
+        else if (judge is not null || Monitored is { Rows: > 0 })
+        {
+            var scorer = new TreeValidationScorer(head, before, judge ?? Monitored!, index);
+            validationLoss = iterations => scorer.AdvanceTo(booster, iterations);
+        }
+        var judged = judge is null ? null : validationLoss;
+
+        // More trees must be better than those that are there.
+        if (isNew && first > 0)
+            (state.Best, state.BestIterations) = (judged?.Invoke(0), first);
+        var stop = judge is null ? null : plan.Model.Trees!.EarlyStoppingRounds;
+        var count = first;
+        var most = plan.RoundsByOutput?[index] ?? plan.Model.Trees!.NumIterations;
+        while (count < most + BegunOf(index) && !(count - state.BestIterations >= stop))
+        {
+            if (TreeParameters.Drawn(plan.Model.Trees!, plan.Trainer.Seed, count) is { } drawn)
+                booster.Change(drawn);
+            if (!(soft?.Boost(booster) ?? booster.Learn()))
+                break;
+            (count, Done) = (count + 1, Done + 1);
+            if (
+                judged?.Invoke(count - first) is { } loss
+                && (state.Best is not { } best || loss < best)
+            )
+                (state.Best, state.BestIterations) = (loss, count);
+            if (
+                next(
+                    () => Keep(booster, earlier, before, count - first),
+                    () =>
+                        new RoundLosses(
+                            soft?.Loss ?? booster.Loss,
+                            validationLoss?.Invoke(count - first)
+                        )
+                )
+            )
+                continue;
+            booster.Dispose();
+            return null;
+        }
+        booster.PredictionThreads = 1;
+
+        // Of streamed rows, only a sample is scored.
+        if (stop is null && rows.Spill is null && soft is null && Fold is null)
+            _learnt[index] = FittedTrees.AnswerLearnt(head, booster);
+        if (earlier is not null)
+            booster.Follow(earlier);
+
+        var kept = stop is null ? count : state.BestIterations;
+        if (Fold is null)
+            state.Heads[^1] = new HeadTrees(before.Begin, booster.Write(kept));
+        else
+            _iterations[index] = Math.Max(1, kept);
+        (state.IsUnderWay, state.Best, state.BestIterations) = (false, null, 0);
+        if (means.Count == 0)
+            return booster;
+
+        // The trees that a warm start inherits keep their own rule for missing values.
+        var trees = new HeadTrees(before.Begin, booster.Write(kept));
+        booster.Dispose();
+        state.Heads[^1] = trees.WithFills(means, BegunOf(index));
+        return Booster.Read(state.Heads[^1].Text);
+    }
+
+    /// <summary>Bins rows for one output. Outputs share no bins, because a booster keeps reading the targets that it began with.</summary>
+    private TreeRows Bin(SplitTable rows, int index, string parameters, TreeRows? reference)
+    {
+        var classes = plan.Model.Heads[index].Classes.Count;
+        var scores = classes > 2 ? classes : 1;
+        var maxBin = plan.Model.Trees!.MaxBin;
+        var columns = ((FeatureColumn.Dense)rows.Features[0]).Values.Width;
+
+        // Of the hyperparameters, only max_bin changes the bins.
+        return (Fold ?? TableCache.None).GetOrAdd(
+            $"{(reference is null ? "training" : "validation")} bins {index} {maxBin}",
+            () => new TreeRows(rows, parameters, scores, reference),
+            _ =>
+                rows.Bytes
+                + ((long)sizeof(double) * scores * rows.Rows)
+                + ((long)BytesPerBin * maxBin * columns)
+        );
+    }
+
+    private TreeRows? Unkept(TreeRows? rows) =>
+        rows is null || Fold?.Owns(rows) is true ? null : rows;
+
+    private static int IterationsOf(HeadTrees trees) =>
+        trees.Count / Math.Max(1, trees.Begin.Length);
+
+    /// <summary>Iterations that an output began with.</summary>
+    private int BegunOf(int index) =>
+        start?.GetValueOrDefault(plan.Model.Heads[index].Name) is { } begun
+            ? IterationsOf(begun)
+            : 0;
+
+    /// <summary>The state with what was learnt since.</summary>
+    private TreesState Keep(Booster booster, Booster? earlier, HeadTrees before, int count)
+    {
+        var text = booster.Write(count);
+        if (earlier is not null)
+        {
+            using var whole = Booster.Read(text);
+            whole.Follow(earlier);
+            text = whole.Write(-1);
+        }
+        return new TreesState
+        {
+            Heads = [.. state.Heads[..^1], new HeadTrees(before.Begin, text)],
+            IsUnderWay = true,
+            Best = state.Best,
+            BestIterations = state.BestIterations,
+        };
+    }
+}

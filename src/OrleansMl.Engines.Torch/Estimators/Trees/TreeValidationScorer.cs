@@ -1,0 +1,40 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>Answers rows that aren't learnt from, tree by tree, to tell when more of them make it no better.</summary>
+internal sealed class TreeValidationScorer
+{
+    private readonly HeadPlan _head;
+    private readonly SplitTable _rows;
+    private readonly int _index;
+    private readonly double[] _scores;
+    private int _iterations;
+
+    public TreeValidationScorer(HeadPlan head, HeadTrees before, SplitTable rows, int index)
+    {
+        (_head, _rows, _index) = (head, rows, index);
+        _scores = before.Answer(rows);
+        Loss = Score();
+    }
+
+    /// <summary>The loss after the last tree.</summary>
+    public double Loss { get; private set; }
+
+    /// <summary>Adds the booster's first iterations, as far as they have not been added yet, and returns the loss.</summary>
+    public double AdvanceTo(Booster booster, int iterations)
+    {
+        if (iterations == _iterations)
+            return Loss;
+
+        var count = iterations - _iterations;
+        FittedTrees.Add(booster, _rows, 0, _rows.Rows, _iterations, count, _scores);
+        _iterations = iterations;
+        return Loss = Score();
+    }
+
+    private double Score() =>
+        PredictionScorer.Loss(_head, FittedTrees.Answer(_head, _scores), _rows.Targets[_index], 0);
+}

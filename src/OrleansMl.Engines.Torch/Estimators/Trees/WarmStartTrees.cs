@@ -1,0 +1,66 @@
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Trees;
+using OrleansMl.Core.Training.WarmStart;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Export;
+using OrleansMl.Engines.Torch.Training;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.Estimators.Trees;
+
+/// <summary>The version that a training of trees goes on from.</summary>
+internal sealed class WarmStartTrees : IFittedModel
+{
+    private readonly ModelPlan _plan;
+
+    private WarmStartTrees(ModelPlan plan, IReadOnlyDictionary<string, HeadTrees> trees) =>
+        (_plan, Trees) = (plan, trees);
+
+    /// <summary>Its trees by output, for rows as the new ones take them.</summary>
+    public IReadOnlyDictionary<string, HeadTrees> Trees { get; }
+
+    /// <inheritdoc/>
+    public double Length => 0;
+
+    /// <inheritdoc/>
+    public TrainedModelParameters Trained => new(_plan, []) { Trees = Trees };
+
+    /// <summary>Reads it; null where the training begins with nothing.</summary>
+    public static WarmStartTrees? Read(
+        ModelPlan plan,
+        Continuation? continuation,
+        StartInput? start
+    )
+    {
+        if (continuation?.Weights is not { TreeFeatures: { } features } taken || start is null)
+            return null;
+        var file = SafetensorsFile.Read(start.WeightsPath);
+        return new WarmStartTrees(
+            plan,
+            plan.Heads.Where(head => taken.Heads.Contains(head.Name))
+                .ToDictionary(head => head.Name, TreesOf)
+        );
+
+        HeadTrees TreesOf(HeadPlan head)
+        {
+            var prefix = continuation.Start.StoredName(ParameterNames.Head(head.Name));
+            var trees = HeadTrees.Read(file.Get, prefix).Move(features);
+            var earlier = continuation.Start.Head(head.Name)!;
+            return earlier.Classes.SequenceEqual(head.Classes)
+                ? trees
+                : trees.WithClasses(WeightTransfer.ClassesOf(head, earlier));
+        }
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<HeadPrediction> Answer(SplitTable table, int first, int rows) =>
+        [
+            .. _plan.Heads.Select(head =>
+                FittedTrees.Answer(head, Trees[head.Name].Answer(table, first, rows))
+            ),
+        ];
+
+    /// <inheritdoc/>
+    public void Dispose() { }
+}

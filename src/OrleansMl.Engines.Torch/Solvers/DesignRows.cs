@@ -1,0 +1,169 @@
+using System.Runtime.CompilerServices;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Solvers;
+
+/// <summary>
+/// A table's rows as a linear model weighs them, some at a time: numbers side by side in double precision, and the
+/// places of the ones among a category's zeros. However wide a category is, a row costs one place for it.
+/// </summary>
+internal sealed class DesignRows
+{
+    /// <summary>Rows in memory at a time.</summary>
+    public const int ChunkRows = 256;
+
+    private readonly SplitTable _table;
+    private readonly List<(FeatureColumn Column, PixelConverter? Pixels, int Start)> _dense = [];
+    private readonly List<(FeatureColumn.Category Column, int Start)> _marked = [];
+    private readonly float[] _pixels;
+    private readonly Lazy<SparseNumbers?> _sparse;
+
+    /// <summary>Prepares for a table.</summary>
+    /// <param name="table">One or more rows.</param>
+    /// <param name="plan">Whose table it is: every input passes its features on or is one_hot.</param>
+    public DesignRows(SplitTable table, ModelPlan plan)
+    {
+        _table = table;
+        var places = new List<int>();
+        var widths = InputGroup.Of(plan).Select(group => group.Inputs.Sum(i => i.Width)).ToList();
+        // Numbers first, padded so that vectors have no rest; then the categories.
+        foreach (var (column, joined, width) in Columns(widths).Where(c => !IsCategory(c.Column)))
+        {
+            var image = (column as FeatureColumn.Image)?.Transform;
+            _dense.Add((column, image is null ? null : new PixelConverter(image), places.Count));
+            places.AddRange(Enumerable.Range(joined, width));
+        }
+        Numbers = Kernels.WholeVectors(places.Count);
+        places.AddRange(Enumerable.Repeat(-1, Numbers - places.Count));
+        foreach (var (column, joined, width) in Columns(widths).Where(c => IsCategory(c.Column)))
+        {
+            _marked.Add(((FeatureColumn.Category)column, places.Count));
+            places.AddRange(Enumerable.Range(joined, width));
+        }
+        Places = [.. places];
+        Values = new double[ChunkRows * Numbers];
+        Marks = new int[ChunkRows * _marked.Count];
+        _pixels = new float[_dense.Max(d => (int?)(d.Column as FeatureColumn.Image)?.Length) ?? 0];
+        var hasTfIdf = plan.Inputs.Any(input => input.Transform is TextTransform { IsTfIdf: true });
+        _sparse = new(() => SparseNumbers.TryCreate(this, hasTfIdf));
+    }
+
+    /// <summary>Rows in all.</summary>
+    public int Rows => _table.Rows;
+
+    /// <summary>Where the rows are stored if they are on disk.</summary>
+    public SpillDirectory? Spill => _table.Spill;
+
+    /// <summary>Numbers of a row, padding included; the places after them are those of categories.</summary>
+    public int Numbers { get; }
+
+    /// <summary>Ones of a row.</summary>
+    public int MarksOfRow => _marked.Count;
+
+    /// <summary>The place among the network's joined features of each number and category value; −1: padding.</summary>
+    public IReadOnlyList<int> Places { get; }
+
+    /// <summary>The loaded rows' numbers.</summary>
+    public double[] Values { get; }
+
+    /// <summary>The loaded rows' places of ones.</summary>
+    public int[] Marks { get; }
+
+    /// <summary>All rows' non-zero numbers; null unless most numbers are zero. The first use overwrites the loaded rows.</summary>
+    public SparseNumbers? Sparse => _sparse.Value;
+
+    /// <summary>Loads the rows from <paramref name="start"/> on; returns how many.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int Load(int start)
+    {
+        var count = Math.Min(ChunkRows, Rows - start);
+        foreach (var (column, pixels, place) in _dense)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                var to = Values.AsSpan((i * Numbers) + place);
+                if (column is FeatureColumn.Image image)
+                {
+                    pixels!.Convert(image.Pixels(start + i), 1, _pixels);
+                    Planes(_pixels, image.Transform.Channels, to);
+                    continue;
+                }
+                var from = ((FeatureColumn.Dense)column).Values[start + i];
+                for (var j = 0; j < from.Length; j++)
+                    to[j] = from[j];
+            }
+        }
+        return LoadMarks(start);
+    }
+
+    /// <summary>Loads only the <see cref="Marks"/> of the rows from <paramref name="start"/> on; returns the number of rows.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int LoadMarks(int start)
+    {
+        var count = Math.Min(ChunkRows, Rows - start);
+        for (var c = 0; c < _marked.Count; c++)
+        {
+            var (column, place) = _marked[c];
+            for (var i = 0; i < count; i++)
+                Marks[(i * _marked.Count) + c] = place + column.Index[start + i][0];
+        }
+        return count;
+    }
+
+    /// <summary>Returns a linear layer's scores for some rows, as rows × outputs.</summary>
+    /// <param name="weight">Outputs × joined features.</param>
+    /// <param name="bias">One per output.</param>
+    /// <param name="first">The first row.</param>
+    /// <param name="rows">The number of rows.</param>
+    public double[] Score(float[] weight, float[] bias, int first, int rows)
+    {
+        var scores = new double[rows * bias.Length];
+        var width = weight.Length / bias.Length;
+        double[][] weights =
+        [
+            .. bias.Select(
+                (_, k) => Places.Select(i => i < 0 ? 0.0 : weight[(k * width) + i]).ToArray()
+            ),
+        ];
+        for (var row = 0; row < rows; row++)
+        {
+            var i = row % ChunkRows;
+            if (i == 0)
+                Load(first + row);
+            for (var k = 0; k < bias.Length; k++)
+                scores[(row * bias.Length) + k] = bias[k] + Dot(i, weights[k]);
+        }
+        return scores;
+    }
+
+    /// <summary>Returns the weighted sum of a loaded row, for weights in the order of <see cref="Places"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double Dot(int row, double[] weights)
+    {
+        var sum = Kernels.Dot(Values.AsSpan(row * Numbers, Numbers), weights);
+        foreach (var mark in Marks.AsSpan(row * MarksOfRow, MarksOfRow))
+            sum += weights[mark];
+        return sum;
+    }
+
+    private IEnumerable<(FeatureColumn Column, int Joined, int Width)> Columns(List<int> widths)
+    {
+        var joined = 0;
+        for (var i = 0; i < widths.Count; i++)
+        {
+            yield return (_table.Features[i], joined, widths[i]);
+            joined += widths[i];
+        }
+    }
+
+    private static bool IsCategory(FeatureColumn column) => column is FeatureColumn.Category;
+
+    /// <summary>Pixels by channel, as the network flattens them.</summary>
+    private static void Planes(float[] pixels, int channels, Span<double> planes)
+    {
+        var size = pixels.Length / channels;
+        for (var i = 0; i < pixels.Length; i++)
+            planes[(i % channels * size) + (i / channels)] = pixels[i];
+    }
+}

@@ -1,0 +1,183 @@
+using System.Runtime.CompilerServices;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Solvers;
+
+/// <summary>
+/// What is minimized over the weights of a linear model: all rows' losses, and half the squared weights times the penalty.
+/// Weights lie an output after the other, each by the places of <see cref="DesignRows"/> with the bias, which is free, at the end.
+/// </summary>
+internal sealed class LinearObjective
+{
+    private readonly DesignRows _rows;
+    private readonly RowLoss _loss;
+    private readonly double _penalty;
+    private readonly RowStore<double> _states;
+    private readonly double[] _scores;
+    private readonly double[] _squares;
+    private readonly CategoryWeights? _categories;
+    private BlockPreconditioner? _blocks;
+
+    public LinearObjective(DesignRows rows, RowLoss loss, double penalty)
+    {
+        _rows = rows;
+        _loss = loss;
+        _penalty = penalty;
+        Stride = rows.Places.Count + 1;
+        _states = new RowStore<double>(rows.Rows, loss.Outputs, rows.Spill);
+        _scores = new double[Kernels.WholeVectors(loss.Outputs)];
+        if (loss.Outputs > 1 && rows.MarksOfRow > 0)
+            _categories = new CategoryWeights(rows, loss.Outputs);
+        _squares = Squares();
+    }
+
+    /// <summary>Weights of an output, its bias included.</summary>
+    public int Stride { get; }
+
+    /// <summary>All weights.</summary>
+    public int Length => Stride * _loss.Outputs;
+
+    /// <summary>Rows that it sums over.</summary>
+    public int Rows => _rows.Rows;
+
+    /// <summary>Whether one step solves it.</summary>
+    public bool IsQuadratic => _loss.IsQuadratic;
+
+    /// <summary>The value at <paramref name="weights"/>; its slope goes to <paramref name="gradient"/>.</summary>
+    public double Evaluate(double[] weights, double[] gradient)
+    {
+        var sum = 0.0;
+        Array.Clear(gradient);
+        Pass(weights, gradient, (row, scores) => sum += _loss.Slope(row, scores, _states[row]));
+        return sum + (AddPenalty(weights, gradient) / 2);
+    }
+
+    /// <summary>The change of the slope along <paramref name="direction"/>, where <see cref="Evaluate"/> was last.</summary>
+    public void Curve(double[] direction, double[] result)
+    {
+        Array.Clear(result);
+        Pass(direction, result, (row, change) => _loss.Curve(row, change, _states[row]));
+        AddPenalty(direction, result);
+    }
+
+    /// <summary>The cost of <see cref="Blocks"/>, in passes over the rows.</summary>
+    public int CostOfBlocks => BlockPreconditioner.CostInPasses(_rows, _loss.Outputs);
+
+    /// <summary>Factors each output's block of the second derivatives, where <see cref="Evaluate"/> was last.</summary>
+    public BlockPreconditioner Blocks(Action pulse)
+    {
+        _blocks ??= new BlockPreconditioner(_rows, _loss.Outputs);
+        _blocks.Update(
+            (row, sums) => _loss.AddCurvature(row, _states[row], sums),
+            MeanCurvature(),
+            _penalty,
+            pulse
+        );
+        return _blocks;
+    }
+
+    /// <summary>About the second derivative by each weight alone, where <see cref="Evaluate"/> was last.</summary>
+    public double[] Diagonal()
+    {
+        var curvature = MeanCurvature();
+        var diagonal = new double[Length];
+        for (var k = 0; k < curvature.Length; k++)
+        {
+            var mean = Math.Max(curvature[k], 1e-6);
+            for (var i = 0; i < Stride; i++)
+                diagonal[(k * Stride) + i] =
+                    (_squares[i] * mean) + (i == Stride - 1 ? 0 : _penalty);
+        }
+        return diagonal;
+    }
+
+    private double[] MeanCurvature()
+    {
+        var sums = new double[_loss.Outputs];
+        for (var row = 0; row < Rows; row++)
+            _loss.AddCurvature(row, _states[row], sums);
+        return Array.ConvertAll(sums, sum => sum / Rows);
+    }
+
+    private double AddPenalty(double[] weights, double[] gradient)
+    {
+        var sum = 0.0;
+        for (var i = 0; i < weights.Length; i++)
+        {
+            if (i % Stride == Stride - 1)
+                continue;
+            gradient[i] += _penalty * weights[i];
+            sum += _penalty * weights[i] * weights[i];
+        }
+        return sum;
+    }
+
+    /// <summary>One pass over the rows: scores by <paramref name="weights"/>, something made of them, and that weighed by the row's features.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Pass(double[] weights, double[] gradient, ScoreStep step)
+    {
+        var (numbers, sparse) = (_rows.Numbers, _rows.Sparse);
+        var scores = _scores.AsSpan(0, _loss.Outputs);
+        _categories?.Begin(weights);
+        for (var start = 0; start < Rows; start += DesignRows.ChunkRows)
+        {
+            var count = sparse is null ? _rows.Load(start) : _rows.LoadMarks(start);
+            for (var i = 0; i < count; i++)
+            {
+                var values = _rows.Values.AsSpan(i * numbers, numbers);
+                var allMarks = _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow);
+                var marks = _categories is null ? allMarks : [];
+                for (var k = 0; k < scores.Length; k++)
+                {
+                    var own = weights.AsSpan(k * Stride, Stride);
+                    var score = own[^1] + (sparse?.Dot(start + i, own) ?? Kernels.Dot(values, own));
+                    foreach (var mark in marks)
+                        score += own[mark];
+                    scores[k] = score;
+                }
+                _categories?.AddTo(_scores, allMarks);
+
+                step(start + i, scores);
+
+                _categories?.Accumulate(_scores, allMarks);
+                for (var k = 0; k < scores.Length; k++)
+                {
+                    var own = gradient.AsSpan(k * Stride, Stride);
+                    var score = scores[k];
+                    own[^1] += score;
+                    if (sparse is null)
+                        Kernels.Add(score, values, own);
+                    else
+                        sparse.Add(score, start + i, own);
+                    foreach (var mark in marks)
+                        own[mark] += score;
+                }
+            }
+        }
+        _categories?.End(gradient);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double[] Squares()
+    {
+        var squares = new double[Stride];
+        squares[^1] = Rows;
+        for (var start = 0; start < Rows; start += DesignRows.ChunkRows)
+        {
+            var count = _rows.Load(start);
+            for (var i = 0; i < count; i++)
+            {
+                for (var j = 0; j < _rows.Numbers; j++)
+                {
+                    var value = _rows.Values[(i * _rows.Numbers) + j];
+                    squares[j] += value * value;
+                }
+                foreach (var mark in _rows.Marks.AsSpan(i * _rows.MarksOfRow, _rows.MarksOfRow))
+                    squares[mark]++;
+            }
+        }
+        return squares;
+    }
+
+    private delegate void ScoreStep(int row, Span<double> scores);
+}

@@ -1,0 +1,134 @@
+namespace OrleansMl.Engines.Torch.Solvers;
+
+/// <summary>
+/// Newton's method with conjugate gradients (Dembo, Eisenstat and Steihaug 1982): the Hessian is not needed, so that thousands of
+/// columns and millions of rows fit, and columns that are each other's sums do no harm.
+/// </summary>
+/// <param name="objective">Convex.</param>
+/// <param name="pulse">Called before each pass over the rows; may throw to stop.</param>
+internal sealed class NewtonStep(LinearObjective objective, Action pulse)
+{
+    /// <summary>What a step may still win, a row, when the weights count as solved: an error of a millionth of the target's deviation.</summary>
+    private const double Tolerance = 1e-12;
+
+    private const double SufficientShare = 1e-4;
+    private const int MostPasses = 1_000;
+    private const int MostHalvings = 40;
+
+    private readonly double[] _gradient = new double[objective.Length];
+    private readonly double[] _other = new double[objective.Length];
+
+    /// <summary>The mean loss where the last step began.</summary>
+    public double Loss { get; private set; }
+
+    /// <summary>Takes a step; false, and nothing changed, when the weights are solved.</summary>
+    public bool Take(double[] weights)
+    {
+        pulse();
+        var value = objective.Evaluate(weights, _gradient);
+        Loss = value / objective.Rows;
+        var direction = Solve();
+        var gain = 0.0;
+        for (var i = 0; i < direction.Length; i++)
+            gain -= direction[i] * _gradient[i];
+        if (!(gain > Tolerance * objective.Rows))
+            return false;
+        var length = objective.IsQuadratic ? 1 : FindLength(weights, direction, value, gain);
+        if (length == 0)
+            return false;
+        for (var i = 0; i < weights.Length; i++)
+            weights[i] += length * direction[i];
+        return true;
+    }
+
+    /// <summary>The direction in which the parabola that fits here is lowest.</summary>
+    private double[] Solve()
+    {
+        var diagonal = objective.Diagonal();
+        var direction = new double[_gradient.Length];
+        var rest = Array.ConvertAll(_gradient, slope => -slope);
+
+        // The blocks are computed only once the diagonal has cost as much, so that neither way takes more than twice the better one's time.
+        var passes = Math.Min(objective.CostOfBlocks, MostPasses);
+        if (!Improve(direction, rest, Divide, passes) && passes < MostPasses)
+            Improve(direction, rest, objective.Blocks(pulse).Apply, MostPasses - passes);
+        return direction;
+
+        void Divide(double[] vector, double[] result)
+        {
+            // Padding and values that no row has: nothing pulls them.
+            for (var i = 0; i < vector.Length; i++)
+                result[i] = diagonal[i] > 0 ? vector[i] / diagonal[i] : 0;
+        }
+    }
+
+    /// <summary>Runs preconditioned conjugate gradients on a direction and its residual. Returns false if the passes ran out.</summary>
+    private bool Improve(
+        double[] direction,
+        double[] rest,
+        Action<double[], double[]> precondition,
+        int passes
+    )
+    {
+        var scaled = new double[rest.Length];
+        precondition(_gradient, scaled);
+        var slope = Math.Sqrt(Dot(_gradient, scaled));
+        // Near the solution each direction must be more exact; a parabola is solved at once.
+        var accuracy = objective.IsQuadratic
+            ? 1e-9
+            : Math.Min(0.1, slope / Math.Sqrt(objective.Rows));
+
+        var conjugate = new double[rest.Length];
+        precondition(rest, conjugate);
+        var sum = Dot(rest, conjugate);
+        for (var pass = 0; Math.Sqrt(sum) > accuracy * slope; pass++)
+        {
+            if (pass == passes)
+                return false;
+
+            pulse();
+            objective.Curve(conjugate, _other);
+            var curvature = Dot(conjugate, _other);
+            if (!(curvature > 0))
+                break;
+
+            var length = sum / curvature;
+            for (var i = 0; i < rest.Length; i++)
+            {
+                direction[i] += length * conjugate[i];
+                rest[i] -= length * _other[i];
+            }
+
+            precondition(rest, scaled);
+            var next = Dot(rest, scaled);
+            for (var i = 0; i < rest.Length; i++)
+                conjugate[i] = scaled[i] + (next / sum * conjugate[i]);
+            sum = next;
+        }
+        return true;
+    }
+
+    private static double Dot(double[] x, double[] y)
+    {
+        var sum = 0.0;
+        for (var i = 0; i < x.Length; i++)
+            sum += x[i] * y[i];
+        return sum;
+    }
+
+    /// <summary>The share of the direction that lowers the value enough; 0 when rounding leaves none.</summary>
+    private double FindLength(double[] weights, double[] direction, double value, double gain)
+    {
+        var there = new double[weights.Length];
+        var length = 1.0;
+        for (var i = 0; i < MostHalvings; i++, length /= 2)
+        {
+            pulse();
+            for (var j = 0; j < weights.Length; j++)
+                there[j] = weights[j] + (length * direction[j]);
+            if (objective.Evaluate(there, _other) <= value - (SufficientShare * length * gain))
+                return length;
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,207 @@
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Metrics;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Devices;
+using OrleansMl.Engines.Torch.Training;
+
+namespace OrleansMl.Engines.Torch.Solvers;
+
+/// <summary>
+/// Solves linear and logistic models. Between steps the weights are those that a checkpoint holds, each as the sum of two
+/// 32-bit floats, so that a resumed run ends in the same bits. Nothing is chosen by the validation rows: once they have judged the
+/// solution of the training rows, the model learns from them too.
+/// </summary>
+internal sealed class NewtonTrainer : TrainingAttempt
+{
+    /// <summary>The most steps for one solution.</summary>
+    public const int MostSteps = 100;
+
+    private const string Remainder = "remainder";
+
+    private readonly TrainingPlan _plan;
+    private IReadOnlyList<SolvedHead> _heads;
+    private IReadOnlyList<float[]> _weights;
+    private IReadOnlyList<float[]> _remainders;
+    private long _step;
+    private bool _solved;
+    private ModelMetrics? _validation;
+
+    public NewtonTrainer(
+        AttemptInput job,
+        TrainingPlan plan,
+        TrainingTables tables,
+        ITrainingObserver observer,
+        TimeProvider time,
+        MicroBatcher batcher
+    )
+        : base(job, plan, tables, observer, time, batcher)
+    {
+        _plan = plan;
+        _heads = HeadsOf(tables.Train);
+        // The solution doesn't depend on where it is looked for: no seed has a say.
+        _weights = [.. Network.Parameters.All.Select(array => new float[array.Spec.Elements])];
+        _remainders = [.. _weights.Select(array => new float[array.Length])];
+        if (job.ResumeFrom is not { } path)
+            return;
+        var checkpoint = TrainingCheckpoint.Read(path, plan.Model, [Remainder], Fingerprint);
+        _step = checkpoint.Header.Step;
+        _weights = checkpoint.Model;
+        _remainders = checkpoint.Optimizer[Remainder];
+    }
+
+    /// <inheritdoc/>
+    public override TrainingProgress Progress =>
+        new()
+        {
+            Step = _step,
+            TotalSteps = _solved ? _step : MostSteps,
+            Epoch = 1,
+            Epochs = 1,
+            ExamplesPerSecond = Clock.ExamplesPerSecond,
+        };
+
+    /// <inheritdoc/>
+    public override bool Run()
+    {
+        if (!Solve())
+            return false;
+        if (Tables.Validation.Rows == 0)
+        {
+            Observer.OnProgress(Progress, [Point("train", Evaluate(Tables.ScoredTrain).Compute())]);
+            return true;
+        }
+        _validation = Evaluate(Tables.Validation);
+        Observer.OnProgress(
+            Progress,
+            [
+                Point("train", Evaluate(Tables.ScoredTrain).Compute()),
+                Point("validation", _validation.Compute()),
+            ]
+        );
+        return SolveWithValidation();
+    }
+
+    /// <inheritdoc/>
+    protected override ModelMetrics Score(SplitTable table) =>
+        table == Tables.Validation && _validation is not null ? _validation : Evaluate(table);
+
+    /// <summary>Goes on from the solution; who is interrupted begins again from there, and so ends in the same bits.</summary>
+    private bool SolveWithValidation()
+    {
+        var (step, weights, remainders) = (_step, Copy(_weights), Copy(_remainders));
+        _heads = HeadsOf(Tables.Train.Then(Tables.AllValidation ?? Tables.Validation));
+        _solved = false;
+        while (!_solved && _step < step + MostSteps)
+        {
+            TakeStep();
+            if (!Observer.HandOverRequested)
+                continue;
+            (_step, _weights, _remainders) = (step, weights, remainders);
+            WriteCheckpoint(ToCheckpoint);
+            return false;
+        }
+        Network.Parameters.Set(_weights);
+        return true;
+    }
+
+    private bool Solve()
+    {
+        while (!_solved && _step < MostSteps)
+        {
+            TakeStep();
+            Observer.OnProgress(
+                Progress,
+                [
+                    Point(
+                        "step",
+                        new Dictionary<string, double>
+                        {
+                            [MetricNames.Loss] = _heads.Sum(head => head.Loss),
+                        }
+                    ),
+                ]
+            );
+            if (Observer.HandOverRequested)
+            {
+                WriteCheckpoint(ToCheckpoint);
+                return false;
+            }
+            if (!_solved && CheckpointIsDue())
+                WriteCheckpoint(ToCheckpoint);
+        }
+        Network.Parameters.Set(_weights);
+        return true;
+    }
+
+    private IReadOnlyList<SolvedHead> HeadsOf(SplitTable table)
+    {
+        var rows = new DesignRows(table, _plan.Model);
+        return
+        [
+            .. _plan.Model.Heads.Select(
+                (head, i) =>
+                    new SolvedHead(head, table.Targets[i], rows, Config.Optimizer.Penalty, Pulse)
+            ),
+        ];
+    }
+
+    private static IReadOnlyList<float[]> Copy(IReadOnlyList<float[]> arrays) =>
+        [.. arrays.Select(array => (float[])array.Clone())];
+
+    private void TakeStep()
+    {
+        _solved = true;
+        for (var i = 0; i < _heads.Count; i++)
+        {
+            var weight = Join(2 * i);
+            var bias = Join((2 * i) + 1);
+            if (!_heads[i].Step(weight, bias))
+                continue;
+            _solved = false;
+            Part(weight, 2 * i);
+            Part(bias, (2 * i) + 1);
+        }
+        _step++;
+        Clock.Count(Tables.Train.Rows);
+    }
+
+    private double[] Join(int array) =>
+        [.. _weights[array].Zip(_remainders[array], (high, low) => (double)high + low)];
+
+    private void Part(double[] values, int array)
+    {
+        for (var i = 0; i < values.Length; i++)
+        {
+            _weights[array][i] = (float)values[i];
+            _remainders[array][i] = (float)(values[i] - _weights[array][i]);
+        }
+    }
+
+    /// <summary>Tells that it lives, and looks whether it should stop.</summary>
+    private void Pulse()
+    {
+        Observer.Stop.ThrowIfCancellationRequested();
+        Observer.OnProgress(Progress, []);
+    }
+
+    private TrainingCheckpoint ToCheckpoint() =>
+        new()
+        {
+            Header = new CheckpointHeader
+            {
+                Format = CheckpointHeader.CurrentFormat,
+                Fingerprint = Fingerprint,
+                Step = _step,
+                Seed = Config.Seed,
+                Interval = StepSums.Empty(_heads.Count),
+                Epoch = StepSums.Empty(_heads.Count),
+            },
+            Model = _weights,
+            Optimizer = new Dictionary<string, IReadOnlyList<float[]>>
+            {
+                [Remainder] = _remainders,
+            },
+        };
+}

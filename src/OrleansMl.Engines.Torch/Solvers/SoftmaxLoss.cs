@@ -1,0 +1,54 @@
+using System.Runtime.CompilerServices;
+
+namespace OrleansMl.Engines.Torch.Solvers;
+
+/// <summary>The cross-entropy of several classes, a score each.</summary>
+/// <param name="classes">The number of classes.</param>
+/// <param name="shares">Returns the weight that a row gives to each class.</param>
+/// <param name="totals">Returns the sum of those weights.</param>
+internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<int, double> totals)
+    : RowLoss
+{
+    public override int Outputs => classes;
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public override double Slope(int row, Span<double> scores, Span<double> state)
+    {
+        var (share, total) = (shares(row), totals(row));
+        var highest = double.NegativeInfinity;
+        foreach (var score in scores)
+            highest = Math.Max(highest, score);
+        var sum = 0.0;
+        foreach (var score in scores)
+            sum += Math.Exp(score - highest);
+        var normalizer = highest + Math.Log(sum);
+        var loss = 0.0;
+        for (var k = 0; k < scores.Length; k++)
+        {
+            if (share[k] != 0)
+                loss += share[k] * (normalizer - scores[k]);
+            var probability = Math.Exp(scores[k] - normalizer);
+            state[k] = probability;
+            scores[k] = (total * probability) - share[k];
+        }
+        return loss;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public override void Curve(int row, Span<double> change, ReadOnlySpan<double> state)
+    {
+        var total = totals(row);
+        var mean = 0.0;
+        for (var k = 0; k < change.Length; k++)
+            mean += state[k] * change[k];
+        for (var k = 0; k < change.Length; k++)
+            change[k] = total * state[k] * (change[k] - mean);
+    }
+
+    public override void AddCurvature(int row, ReadOnlySpan<double> state, Span<double> sums)
+    {
+        var total = totals(row);
+        for (var k = 0; k < sums.Length; k++)
+            sums[k] += total * state[k] * (1 - state[k]);
+    }
+}

@@ -1,0 +1,148 @@
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Architectures.Layers;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Engines.Torch.Datasets;
+
+namespace OrleansMl.Engines.Torch.Solvers;
+
+/// <summary>One output of a linear model on its way to the solution. Its state is the network's own two arrays, in doubles.</summary>
+internal sealed class SolvedHead
+{
+    /// <summary>The logit of a class that no training row has: as good as impossible.</summary>
+    private const double Impossible = -30;
+
+    private readonly DesignRows _rows;
+    private readonly int _width;
+    private readonly int _outputs;
+    private readonly int[] _present;
+    private readonly bool _paired;
+    private readonly LinearObjective _objective;
+    private readonly NewtonStep _newton;
+
+    public SolvedHead(
+        HeadPlan head,
+        TargetColumn target,
+        DesignRows rows,
+        double penalty,
+        Action pulse
+    )
+    {
+        _rows = rows;
+        var layer = (LinearLayer)head.Layers[0];
+        (_width, _outputs) = (layer.Inputs, layer.Outputs);
+        _present = target is TargetColumn.Category category
+            ?
+            [
+                .. Enumerable
+                    .Range(0, rows.Rows)
+                    .Select(row => category.Classes[row][0])
+                    .Distinct()
+                    .Order(),
+            ]
+            : [0];
+        // Two classes are one question: half of its score for the one, half against the other.
+        _paired = _outputs == 2 && _present.Length == 2;
+        _objective = new LinearObjective(rows, LossOf(head, target), penalty);
+        _newton = new NewtonStep(_objective, pulse);
+    }
+
+    /// <summary>The mean loss where the last step began.</summary>
+    public double Loss => _newton.Loss;
+
+    /// <summary>Takes a step from the arrays; false, and nothing changed, when they are the solution.</summary>
+    /// <param name="weight">Outputs × joined features.</param>
+    /// <param name="bias">An output each.</param>
+    public bool Step(double[] weight, double[] bias)
+    {
+        var weights = new double[_objective.Length];
+        Copy(weights, weight, bias, read: true);
+        if (!_newton.Take(weights))
+            return false;
+        Copy(weights, weight, bias, read: false);
+        return true;
+    }
+
+    private void Copy(double[] weights, double[] weight, double[] bias, bool read)
+    {
+        if (!read)
+            Array.Fill(bias, Impossible);
+        for (var k = 0; k < weights.Length / _objective.Stride; k++)
+        {
+            var own = weights.AsSpan(k * _objective.Stride, _objective.Stride);
+            var output = _paired ? 1 : _present[k];
+            for (var i = 0; i < _rows.Places.Count; i++)
+            {
+                if (_rows.Places[i] is >= 0 and var place)
+                    Copy(ref own[i], weight, place, output, _width);
+            }
+            Copy(ref own[^1], bias, 0, output, 1);
+        }
+
+        void Copy(ref double own, double[] array, int place, int output, int width)
+        {
+            if (read)
+                own = array[(output * width) + place] * (_paired ? 2 : 1);
+            else if (_paired)
+                (array[place], array[width + place]) = (-own / 2, own / 2);
+            else
+                array[(output * width) + place] = own;
+        }
+    }
+
+    private RowLoss LossOf(HeadPlan head, TargetColumn target)
+    {
+        if (target is TargetColumn.Number number)
+            return new SquaredLoss(head, number);
+
+        var classes = target is TargetColumn.Binary ? [0, 1] : _present;
+        var shares = Shares(head, classes);
+        double[] totals = [.. shares.Select(share => share.Sum())];
+        var places = new int[classes[^1] + 1];
+        for (var k = 0; k < classes.Length; k++)
+            places[classes[k]] = k;
+        var mixed = new double[classes.Length];
+
+        if (target is TargetColumn.Binary || _paired)
+            return new LogisticLoss(SharesOf);
+        return new SoftmaxLoss(
+            classes.Length,
+            SharesOf,
+            row => target.Probabilities is null ? totals[ClassOf(row)] : SharesOf(row).Sum()
+        );
+
+        int ClassOf(int row) =>
+            target is TargetColumn.Category category
+                ? places[category.Classes[row][0]]
+                : (int)((TargetColumn.Binary)target).Flags[row][0];
+
+        double[] SharesOf(int row)
+        {
+            if (target.Probabilities is not { } labels)
+                return shares[ClassOf(row)];
+
+            // A probabilistic label mixes the rows of all classes. Off the diagonal, only label smoothing adds weight.
+            var probabilities = labels[row];
+            for (var k = 0; k < classes.Length; k++)
+            {
+                var (own, other) = (probabilities[classes[k]], (k + 1) % classes.Length);
+                mixed[k] = (own * shares[k][k]) + ((1 - own) * shares[other][k]);
+            }
+            return mixed;
+        }
+    }
+
+    /// <summary>What a row of each class gives to all of them: its weight, some of it spread when labels are smoothed.</summary>
+    private static double[][] Shares(HeadPlan head, int[] classes) =>
+        [
+            .. classes.Select(truth =>
+                classes
+                    .Select(other =>
+                        (
+                            (other == truth ? 1 - head.LabelSmoothing : 0)
+                            + (head.LabelSmoothing / (double)classes.Length)
+                        ) * (head.ClassWeights.Count > 0 ? head.ClassWeights[other] : 1)
+                    )
+                    .ToArray()
+            ),
+        ];
+}

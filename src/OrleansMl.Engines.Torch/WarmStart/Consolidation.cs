@@ -1,0 +1,81 @@
+using OrleansMl.Core.Training;
+using OrleansMl.Engines.Torch.Datasets;
+using OrleansMl.Engines.Torch.Models;
+using TorchSharp;
+
+namespace OrleansMl.Engines.Torch.WarmStart;
+
+/// <summary>
+/// Holds weights where they were, each as strongly as rows of before need it: by the mean square of its gradients there, the diagonal of
+/// Fisher's information (Kirkpatrick et al. 2017).
+/// </summary>
+internal sealed class Consolidation : IDisposable
+{
+    private readonly double _strength;
+    private readonly List<(torch.Tensor Weights, torch.Tensor Anchor, torch.Tensor Need)> _held =
+    [];
+
+    /// <summary>Measures what the rows need of the network as it is.</summary>
+    public Consolidation(
+        TrainableModel network,
+        SplitTable rows,
+        double strength,
+        torch.Device device,
+        ITrainingObserver observer
+    )
+    {
+        _strength = strength;
+        using var loss = new HeadLoss(
+            network.Plan.Heads,
+            device,
+            PresentClasses.Of(network.Plan, rows)
+        );
+        using var assembler = new BatchAssembler(rows, network.Plan);
+        var trained = network.Parameters.Trained;
+        using (torch.no_grad())
+        using (torch.NewDisposeScope())
+        {
+            foreach (var parameter in trained)
+                _held.Add(
+                    (
+                        parameter.Tensor,
+                        parameter.Tensor.detach().clone().DetachFromDisposeScope(),
+                        parameter.Tensor.detach().zeros_like().DetachFromDisposeScope()
+                    )
+                );
+        }
+        for (var row = 0; row < rows.Rows; row++)
+        {
+            observer.Stop.ThrowIfCancellationRequested();
+            observer.OnActivity();
+            using var scope = torch.NewDisposeScope();
+            var batch = assembler.Assemble([row]).To(device);
+            loss.Of(network.Forward(batch, training: false), batch).backward();
+            using var noGradient = torch.no_grad();
+            foreach (var (weights, _, need) in _held)
+            {
+                if (weights.grad is not { } gradient)
+                    continue;
+                need.addcmul_(gradient, gradient, 1.0 / rows.Rows);
+                weights.grad = null;
+            }
+        }
+    }
+
+    /// <summary>What leaving the weights costs: a vector of one element, like the distillation cost, to be added to the loss.</summary>
+    public torch.Tensor Cost() =>
+        _held
+            .Select(held => held.Weights.sub(held.Anchor).square().mul(held.Need).sum())
+            .Aggregate((sum, cost) => sum + cost)
+            .view(1)
+            .mul(_strength / 2);
+
+    public void Dispose()
+    {
+        foreach (var (_, anchor, need) in _held)
+        {
+            anchor.Dispose();
+            need.Dispose();
+        }
+    }
+}

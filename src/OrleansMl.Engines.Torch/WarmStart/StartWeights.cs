@@ -1,0 +1,149 @@
+using OrleansMl.Contracts;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.FineTuning;
+using OrleansMl.Core.Training.WarmStart;
+using OrleansMl.Engines.Torch.Models;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Engines.Torch.WarmStart;
+
+/// <summary>The weights that a training begins with where it goes on from a version.</summary>
+internal static class StartWeights
+{
+    /// <summary>So small that a class is never the answer.</summary>
+    private const float Silent = -100;
+
+    /// <summary>The version as planning needs it; null where the job begins with nothing.</summary>
+    /// <exception cref="InvalidInputException">Its file holds no plan that this release reads.</exception>
+    public static ModelStart? Read(StartInput? start)
+    {
+        if (start is null)
+            return null;
+        var version = start.GraphSignature is { } signature
+            ? ReadGraph(start, signature)
+            : ReadPlan(start);
+        return version with
+        {
+            TrainedUntil = start.TrainedUntil,
+            IsCrossValidated = start.IsCrossValidated,
+            KeepsInputTypes = start.KeepsInputTypes,
+        };
+    }
+
+    private static ModelStart ReadGraph(StartInput start, Contracts.Models.ModelSignature signature)
+    {
+        var version = GraphStart.Read(
+            start.Version,
+            () => File.OpenRead(start.OnnxPath),
+            signature,
+            start.Dataset
+        );
+        var source = version.Graph!.Source;
+        Dictionary<string, IReadOnlyList<long>> shapes = [];
+        return version with
+        {
+            Graph = version.Graph with
+            {
+                Measure = (inputs, tensor) =>
+                    shapes.GetValueOrDefault(tensor)
+                    ?? (shapes[tensor] = GraphFeed.MeasureRow(source, inputs, tensor)),
+            },
+        };
+    }
+
+    private static ModelStart ReadPlan(StartInput start)
+    {
+        using var onnx = File.OpenRead(start.OnnxPath);
+        return new ModelStart(
+            start.Version,
+            PlanFile.Find(onnx)
+                ?? throw new InvalidInputException(
+                    $"The network of {start.Version} was saved by a newer release of OrleansMl. Upgrade to that release to warm-start from this version."
+                ),
+            start.Dataset
+        );
+    }
+
+    /// <summary>Puts the version's weights into a network that was just drawn.</summary>
+    /// <returns>All its arrays.</returns>
+    public static IReadOnlyList<float[]> Set(
+        TrainableModel model,
+        Continuation continuation,
+        string path
+    )
+    {
+        var parameters = model.Parameters;
+        var arrays = parameters.ToArrays();
+        if (continuation.Start.Graph is { } graph)
+        {
+            // A graph's own weights were loaded with it.
+            var replaced = GraphStartWeights.Read(model.Plan, graph.Source);
+            foreach (
+                var (parameter, array) in parameters
+                    .All.Zip(arrays)
+                    .Where(pair => replaced.ContainsKey(pair.First.Spec.Name))
+            )
+            {
+                continuation.Weights.Apply([parameter.Spec], [array], name => replaced[name]);
+                parameter.Set(array);
+            }
+            return arrays;
+        }
+
+        var file = SafetensorsFile.Read(path);
+        continuation.Weights.Apply(
+            [.. parameters.All.Select(parameter => parameter.Spec)],
+            arrays,
+            name =>
+            {
+                var tensor = file.Get(continuation.Start.StoredName(name));
+                return (tensor.Shape, tensor.AsSingles().ToArray());
+            }
+        );
+        parameters.Set(arrays);
+        return arrays;
+    }
+
+    /// <summary>The same as the version itself answers: it gives no class that it didn't know.</summary>
+    public static IReadOnlyList<float[]> AsBefore(
+        ModelPlan plan,
+        Continuation continuation,
+        IReadOnlyList<float[]> start
+    )
+    {
+        var arrays = start.ToList();
+        var specs = ParameterNames.Of(plan);
+        foreach (
+            var head in plan.Heads.Where(head =>
+                head is { Type: FeatureType.Category, Layers.Count: > 0 }
+            )
+        )
+        {
+            var last = ParameterNames.Layer(ParameterNames.Head(head.Name), head.Layers.Count - 1);
+            var bias = ParameterNames.Parameter(last, ParameterNames.Bias);
+            if (!continuation.Weights.Parameters.TryGetValue(bias, out var taken))
+                continue;
+            var (weights, shifts) = (
+                Copy(ParameterNames.Parameter(last, ParameterNames.Weight)),
+                Copy(bias)
+            );
+            for (var label = 0; label < head.Classes.Count; label++)
+            {
+                if (taken.Rows?[label] != -1)
+                    continue;
+                var width = weights.Length / head.Classes.Count;
+                weights.AsSpan(label * width, width).Clear();
+                shifts[label] = Silent;
+            }
+        }
+        return arrays;
+
+        float[] Copy(string name)
+        {
+            var place = specs.ToList().FindIndex(spec => spec.Name == name);
+            return arrays[place] = [.. arrays[place]];
+        }
+    }
+}

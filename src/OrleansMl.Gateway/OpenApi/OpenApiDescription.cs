@@ -1,0 +1,89 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
+using OrleansMl.Gateway.Operations;
+
+namespace OrleansMl.Gateway.OpenApi;
+
+/// <summary>What the OpenAPI document can't read off the routes' handlers. Each operation's own part is in <see cref="OperationDescription"/>.</summary>
+internal static class OpenApiDescription
+{
+    public const string DocumentName = "v1";
+
+    /// <summary>The ways to show a key.</summary>
+    public static readonly IReadOnlyDictionary<string, OpenApiSecurityScheme> Schemes =
+        new Dictionary<string, OpenApiSecurityScheme>
+        {
+            ["bearer"] = new()
+            {
+                Type = SecuritySchemeType.Http,
+                Scheme = "bearer",
+                Description =
+                    "An API key or a token from a configured issuer, sent in the Authorization header. Not required on loopback if no authentication is configured.",
+            },
+            ["apiKey"] = new()
+            {
+                Type = SecuritySchemeType.ApiKey,
+                In = ParameterLocation.Header,
+                Name = "X-Api-Key",
+                Description =
+                    "An API key, sent in its own header instead of the Authorization header.",
+            },
+        };
+
+    public static void Configure(OpenApiOptions options)
+    {
+        options.AddSchemaTransformer(
+            (schema, context, _) =>
+            {
+                var type = context.JsonTypeInfo.Type;
+                type = Nullable.GetUnderlyingType(type) ?? type;
+                // Ids and enums of the contracts are written as their text.
+                if (
+                    type.IsValueType
+                    && type.Namespace?.StartsWith("OrleansMl.Contracts", StringComparison.Ordinal)
+                        == true
+                )
+                {
+                    schema.Type = JsonSchemaType.String;
+                    schema.Properties = null;
+                    // One that may be left out: no null is ever written.
+                    schema.Enum = schema.Enum?.OfType<JsonNode>().ToList();
+                }
+                // Beside a number the serializer allows "NaN", and so calls it an object: no tool makes a number of that.
+                if (type == typeof(double) || type == typeof(float))
+                {
+                    schema.Type = JsonSchemaType.Number;
+                    schema.AnyOf = null;
+                }
+                // Tools want to hear that anything is taken.
+                if (type == typeof(JsonElement))
+                    schema.Description ??= "Any JSON value.";
+                return Task.CompletedTask;
+            }
+        );
+        options.AddDocumentTransformer(
+            (document, _, _) =>
+            {
+                document.Info = new OpenApiInfo
+                {
+                    Title = "OrleansMl",
+                    Version = ClusterStatusReader.Version,
+                    Description =
+                        "The API for a cluster's datasets, training runs, models and predictions. For conventions and error codes, see docs/reference/http-api.md.",
+                    License = new OpenApiLicense { Name = "MIT", Identifier = "MIT" },
+                };
+                foreach (var server in document.Servers ?? [])
+                    server.Url = server.Url?.TrimEnd('/');
+                document.Components ??= new OpenApiComponents();
+                document.Components.SecuritySchemes ??=
+                    new Dictionary<string, IOpenApiSecurityScheme>();
+                foreach (var (name, scheme) in Schemes)
+                    document.Components.SecuritySchemes[name] = scheme;
+                return Task.CompletedTask;
+            }
+        );
+        options.AddOperationTransformer(OperationDescription.DescribeAsync);
+    }
+}

@@ -1,0 +1,125 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Operations;
+
+namespace OrleansMl.Gateway.Security;
+
+/// <summary>
+/// Records a call before its endpoint runs, and how it ended. The first record is durable before anything changes: when it
+/// can't be written, the call is refused with 503. When the second can't, the change stands and the log keeps "asked".
+/// </summary>
+internal sealed partial class AuditRecorder(
+    IAuditLog log,
+    IProjects projects,
+    ILogger<AuditRecorder> logger,
+    IDiskReserve? reserve = null
+)
+{
+    public async Task RunAsync(
+        HttpContext context,
+        AuditedAction action,
+        Caller caller,
+        RequestException? refusal,
+        RequestDelegate next
+    )
+    {
+        var entry = new AuditEntry(
+            caller.Id,
+            action.Action!,
+            SubjectOf(action, context),
+            AuditOutcome.Asked,
+            $"{context.Request.Method} {context.Request.Path}",
+            context.Connection.RemoteIpAddress?.ToString() ?? "",
+            Guid.NewGuid().ToString("N")
+        );
+        if (refusal is not null)
+        {
+            await FinishAsync(entry, AuditOutcome.Refused, refusal.Message);
+            throw refusal;
+        }
+        // A call that frees space must be possible on a full disk, and this record is its first write.
+        if (entry.Action.Split('.') is [.., "delete" or "purge"] or ["storage" or "retention", ..])
+            reserve?.ReleaseIfFull();
+
+        await log.RecordAsync(entry, context.RequestAborted);
+        var trail = new AuditTrail();
+        context.Features.Set(trail);
+        try
+        {
+            await next(context);
+        }
+        catch (Exception error)
+        {
+            await FinishAsync(entry, ErrorResult.Of(error));
+            throw;
+        }
+        entry = entry with { Subject = trail.Subject ?? entry.Subject };
+        if (trail.Failure is { } failure)
+        {
+            await FinishAsync(entry, failure);
+            return;
+        }
+        var status = context.Response.StatusCode;
+        await FinishAsync(
+            entry,
+            status < 400 ? AuditOutcome.Done
+                : status < 500 ? AuditOutcome.Refused
+                : AuditOutcome.Failed,
+            trail.Detail.Length > 0 ? trail.Detail : $"{status}"
+        );
+    }
+
+    private string SubjectOf(AuditedAction action, HttpContext context)
+    {
+        if (action.Value is null || context.Request.RouteValues[action.Value] is not { } name)
+            return action.Kind;
+
+        // A consumer group's name has no project prefix, so its topic is added to file the record under the right project.
+        var resource = RouteRule.Of(context.GetEndpoint()).NameIn(context);
+        return resource.Length == 0 || projects.OwnerOf(resource) == projects.OwnerOf($"{name}")
+            ? $"{action.Kind}/{name}"
+            : $"{action.Kind}/{resource}/{name}";
+    }
+
+    private Task FinishAsync(AuditEntry entry, ErrorResult answer) =>
+        FinishAsync(
+            entry,
+            answer.Status < 500 ? AuditOutcome.Refused : AuditOutcome.Failed,
+            $"{answer.Status} {answer.Body.Code}: {answer.Body.Error}"
+        );
+
+    private async Task FinishAsync(AuditEntry entry, AuditOutcome outcome, string detail)
+    {
+        try
+        {
+            // Not the caller's token: a caller who goes away must not leave the record without its end.
+            await log.RecordAsync(
+                entry with
+                {
+                    Outcome = outcome,
+                    Detail = detail,
+                },
+                CancellationToken.None
+            );
+        }
+        catch (Exception error)
+        {
+            LogUnfinished(entry.Request, entry.Action, entry.Subject, outcome, error);
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Error,
+        "The audit log could not record the outcome of request {Request}: {Action} on {Subject} was {Outcome}."
+    )]
+    private partial void LogUnfinished(
+        string request,
+        string action,
+        string subject,
+        AuditOutcome outcome,
+        Exception error
+    );
+}

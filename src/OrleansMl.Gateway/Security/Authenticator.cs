@@ -1,0 +1,167 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Microsoft.Net.Http.Headers;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Security;
+using OrleansMl.Gateway.Operations;
+using OrleansMl.Gateway.Security.Jwt;
+using OrleansMl.Services.Limits;
+
+namespace OrleansMl.Gateway.Security;
+
+/// <summary>Finds who asks. Reads memory alone: the keys are this silo's copy.</summary>
+internal sealed class Authenticator(
+    ConfiguredKeys configured,
+    KeyRing ring,
+    LimitRegistry limits,
+    JwtAuthenticator tokens,
+    TaskTokenAuthenticator taskTokens,
+    TimeProvider time,
+    IOptions<SecurityOptions> options
+)
+{
+    /// <summary>Carries a key, where it isn't the bearer's token.</summary>
+    public const string KeyHeader = "X-Api-Key";
+
+    private const string BearerPrefix = "Bearer ";
+    private const string BasicPrefix = "Basic ";
+    private readonly bool _required = options.Value.IsConfigured();
+
+    /// <summary>The caller.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="token">If null is returned: the token for <see cref="ValidateAsync"/>, or null if <see cref="ReadSessionAsync"/> decides.</param>
+    /// <exception cref="RequestException">No credentials, or wrong ones: 401; or a page of another site: 403.</exception>
+    /// <exception cref="UnavailableException">The keys can't be read.</exception>
+    public Caller? Authenticate(HttpContext context, out string? token)
+    {
+        token = null;
+        var key = ReadKey(context.Request);
+        if (key is not null)
+        {
+            if (TaskTokenAuthenticator.Takes(key))
+            {
+                token = key;
+                return null;
+            }
+            if (!tokens.Takes(key))
+                return Find(key);
+            if (FindConfigured(key) is { } configured)
+                return configured;
+            token = key;
+            return tokens.Recall(key);
+        }
+        return SessionsOf(context) is null ? WithoutCredentials(context) : null;
+    }
+
+    /// <summary>Returns the caller of a request without a key to an endpoint that accepts sessions.</summary>
+    /// <exception cref="RequestException">The request has no valid session and needs one: 401.</exception>
+    /// <exception cref="UnavailableException">The session cannot be verified.</exception>
+    public async Task<Caller> ReadSessionAsync(HttpContext context) =>
+        await SessionsOf(context)!.ReadAsync(context) ?? WithoutCredentials(context);
+
+    private static ISessionReader? SessionsOf(HttpContext context) =>
+        context.RoutedEndpoint()?.Metadata.GetMetadata<ISessionReader>();
+
+    private Caller WithoutCredentials(HttpContext context)
+    {
+        if (_required)
+            throw RequestException.Unauthorized(
+                MlflowDialect.IsCall(context)
+                    ? "An API key is required. Set the environment variable MLFLOW_TRACKING_TOKEN to the key."
+                    : $"An API key is required. Send it as '{HeaderNames.Authorization}: Bearer KEY' or '{KeyHeader}: KEY'."
+            );
+        Loopback.Require(context);
+        return Caller.Local;
+    }
+
+    /// <summary>Whether callers must say who they are.</summary>
+    public bool IsRequired => _required;
+
+    /// <summary>The caller whom a token of an issuer or a task names.</summary>
+    /// <exception cref="RequestException">The token is not good: 401.</exception>
+    /// <exception cref="UnavailableException">The issuer's keys can't be read.</exception>
+    public Task<Caller> ValidateAsync(string token, CancellationToken cancellationToken) =>
+        TaskTokenAuthenticator.Takes(token)
+            ? taskTokens.ValidateAsync(token, cancellationToken)
+            : tokens.ValidateAsync(token, cancellationToken);
+
+    private Caller? FindConfigured(string key)
+    {
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        ApiKeyText.Hash(key, digest);
+        return configured.Find(digest);
+    }
+
+    private Caller Find(string key)
+    {
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        ApiKeyText.Hash(key, digest);
+        return Find(digest);
+    }
+
+    /// <summary>Who holds the key with this SHA-256, as of now: a revoked or expired key has no holder.</summary>
+    /// <exception cref="RequestException">No such key, or no longer: 401.</exception>
+    /// <exception cref="UnavailableException">The keys can't be read.</exception>
+    public Caller Find(ReadOnlySpan<byte> digest)
+    {
+        if (configured.Find(digest) is { } known)
+            return known;
+        var entry = ring.Find(digest);
+        if (ring.IsStale)
+            throw new UnavailableException(
+                "This silo cannot read the cluster's API keys, so it cannot verify that the key is still valid. Try again, or use another silo."
+            );
+        if (entry is null)
+            throw RequestException.BadToken("The API key is not recognized.");
+        var of = entry.Key;
+        if (of.RevokedAt is { } revoked)
+            throw RequestException.BadToken(
+                $"Key '{of.Name}' ({of.Id}) was revoked at {revoked:O}."
+            );
+        if (entry.Until is { } until && until <= time.GetUtcNow())
+            throw RequestException.BadToken(
+                of.ExpiresAt == until
+                    ? $"Key '{of.Name}' ({of.Id}) expired at {until:O}."
+                    : $"Key '{of.Name}' ({of.Id}) was rotated, and its old secret expired at {until:O}. Use the new secret."
+            );
+        if (entry.Tag is Caller caller)
+            return caller;
+        caller = new Caller(entry.Grant, of.Id)
+        {
+            KeyDigest = Convert.ToHexStringLower(entry.Digest.Span),
+            Until = entry.Until,
+            Limits = limits.OfKey(of.Id, of.Limits, entry.Revision),
+        };
+        entry.Tag = caller;
+        return caller;
+    }
+
+    private static string? ReadKey(HttpRequest request)
+    {
+        var authorization = request.Headers.Authorization.ToString();
+        if (authorization.StartsWith(BearerPrefix, StringComparison.OrdinalIgnoreCase))
+            return authorization[BearerPrefix.Length..].Trim();
+        var key = request.Headers[KeyHeader].ToString();
+        if (key.Length > 0)
+            return key;
+
+        return
+            authorization.StartsWith(BasicPrefix, StringComparison.OrdinalIgnoreCase)
+            && MlflowDialect.IsCall(request.HttpContext)
+            ? ReadPassword(authorization[BasicPrefix.Length..])
+            : null;
+    }
+
+    // MLflow's client sends MLFLOW_TRACKING_USERNAME and MLFLOW_TRACKING_PASSWORD this way. The key is the password.
+    private static string ReadPassword(string credentials)
+    {
+        if (!Base64.IsValid(credentials))
+            throw RequestException.BadToken("The Basic credentials are not valid Base64.");
+
+        var text = Encoding.UTF8.GetString(Convert.FromBase64String(credentials));
+        return text[(text.IndexOf(':', StringComparison.Ordinal) + 1)..];
+    }
+}

@@ -1,0 +1,30 @@
+using OrleansMl.Services.Deletion;
+
+namespace OrleansMl.Grains.Monitoring;
+
+internal sealed partial class ModelWatchGrain : IPurgeableGrain
+{
+    public async Task PurgeAsync(int? version, CancellationToken cancellationToken)
+    {
+        if (version is { } number)
+            _open.Remove(number);
+        else
+            DeactivateOnIdle();
+
+        if (!_state.Exists)
+            return;
+
+        var state = _state.Current;
+        if (version is null)
+            await _state.ClearAsync();
+        else
+            await _state.CommitAsync(
+                state with
+                {
+                    Versions = [.. state.Versions.Where(each => each.Version != version)],
+                    Alerts = [.. state.Alerts.Where(alert => alert.Version != version)],
+                }
+            );
+        await _catalog.PublishAsync(Row);
+    }
+}

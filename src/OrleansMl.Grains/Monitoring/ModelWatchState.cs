@@ -1,0 +1,31 @@
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Serving;
+
+namespace OrleansMl.Grains.Monitoring;
+
+/// <summary>The persistent state of a model's monitoring grain. Collections are immutable.</summary>
+[GenerateSerializer]
+[Alias("oml.ModelWatchState")]
+internal sealed record ModelWatchState
+{
+    [Id(0)]
+    public IReadOnlyList<VersionWatchState> Versions { get; init; } = [];
+
+    /// <summary>Active and recently cleared alerts, oldest first.</summary>
+    [Id(1)]
+    public IReadOnlyList<AlertSnapshot> Alerts { get; init; } = [];
+
+    /// <summary>Changes of alerts that are still to be published, oldest first.</summary>
+    [Id(2)]
+    public IReadOnlyList<AlertNotice> Unpublished { get; init; } = [];
+
+    /// <summary>The start of the last evaluated quality window, in Unix seconds.</summary>
+    [Id(3)]
+    public long QualityThrough { get; init; } = -1;
+
+    /// <summary>The number of consecutive quality measurements beyond the threshold, by rule and version.</summary>
+    [Id(4)]
+    public IReadOnlyDictionary<string, int> QualityStreaks { get; init; } =
+        new Dictionary<string, int>();
+}

@@ -1,0 +1,62 @@
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring;
+using OrleansMl.Services.Serving;
+
+namespace OrleansMl.Grains.Monitoring;
+
+/// <summary>
+/// Holds each silo's latest counts for the open windows of one version. In memory only: silos resend them until they
+/// are durable.
+/// </summary>
+internal sealed class OpenWindows(VersionProfile profile)
+{
+    private readonly SortedDictionary<long, Dictionary<string, WindowCounts>> _windows = [];
+    private readonly Dictionary<string, IReadOnlyList<OutlierExample>> _outliers = [];
+    private readonly Dictionary<string, IReadOnlyList<OutlierExample>> _distant = [];
+
+    public VersionProfile Profile => profile;
+
+    /// <summary>What the silos' detector of out-of-distribution rows cannot do; null before the first report.</summary>
+    public IReadOnlyList<string>? Problems { get; private set; }
+
+    public bool IsEmpty => _windows.Count == 0;
+
+    /// <summary>Records a report's windows after the given window number, replacing that silo's earlier counts.</summary>
+    public void Take(WatchReport report, long after)
+    {
+        foreach (var counts in report.Windows)
+        {
+            if (counts.Window <= after)
+                continue;
+            if (!_windows.TryGetValue(counts.Window, out var reporters))
+                _windows[counts.Window] = reporters = [];
+            reporters[report.Reporter] = counts;
+        }
+        _outliers[report.Reporter] = report.Outliers;
+        _distant[report.Reporter] = report.OutOfDistribution ?? [];
+        Problems = report.Problems;
+    }
+
+    /// <summary>Returns the windows up to the given number, summed over all silos, oldest first.</summary>
+    public IReadOnlyList<WindowCounts> Through(long window) =>
+        [
+            .. _windows
+                .Where(pair => pair.Key <= window)
+                .Select(pair => WatchCounts.Sum(pair.Value.Values)!),
+        ];
+
+    public void DropThrough(long window)
+    {
+        while (_windows.Count > 0 && _windows.First().Key <= window)
+            _windows.Remove(_windows.First().Key);
+    }
+
+    public IReadOnlyList<OutlierExample> Outliers(int most) => Newest(_outliers, most);
+
+    public IReadOnlyList<OutlierExample> OutOfDistribution(int most) => Newest(_distant, most);
+
+    private static OutlierExample[] Newest(
+        Dictionary<string, IReadOnlyList<OutlierExample>> examples,
+        int most
+    ) => [.. examples.Values.SelectMany(o => o).OrderByDescending(o => o.At).Take(most)];
+}

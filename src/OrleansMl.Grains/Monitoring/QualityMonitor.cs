@@ -1,0 +1,99 @@
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Watching;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Serving;
+
+namespace OrleansMl.Grains.Monitoring;
+
+/// <summary>Builds quality reports from prediction outcomes, and updates a model's quality alerts when windows close.</summary>
+internal sealed class QualityMonitor(IQualityStore store)
+{
+    public async Task<IReadOnlyList<WatchedQuality>> ReadAsync(
+        string model,
+        QualityPolicy quality,
+        IReadOnlyDictionary<string, int> aliases,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    ) =>
+        QualityReports.Of(
+            await store.ReadAsync(
+                model,
+                QualityClock.Oldest(quality, now),
+                quality.WindowSeconds,
+                cancellationToken
+            ),
+            aliases
+        );
+
+    /// <summary>Evaluates the windows that have closed since the last evaluation.</summary>
+    /// <returns>The new state (the same instance if unchanged), and whether outcomes may need evaluating later.</returns>
+    public async Task<(ModelWatchState State, bool GoesOn)> CloseAsync(
+        string model,
+        ModelWatchState state,
+        WatchPolicy policy,
+        IReadOnlyDictionary<string, int> aliases,
+        DateTimeOffset now,
+        WatchOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var quality = policy.Quality!;
+        var longest = policy
+            .Alerts.Where(rule => QualityMeasures.IsQuality(rule.Measure))
+            .Select(rule => rule.Windows)
+            .DefaultIfEmpty(0)
+            .Max();
+        var active = ActiveAlerts(state);
+        if (longest == 0 && active.Count == 0)
+            return (state, false);
+
+        var last = QualityClock.Begin(quality, now) - quality.WindowSeconds;
+        var first = Math.Max(
+            state.QualityThrough < 0 ? last : state.QualityThrough + quality.WindowSeconds,
+            last - ((quality.KeptWindows - 1L) * quality.WindowSeconds)
+        );
+        var windows = await store.ReadAsync(
+            model,
+            first - (longest * (long)quality.WindowSeconds),
+            quality.WindowSeconds,
+            cancellationToken
+        );
+
+        // Align to a multiple of the window length, which may have changed since the last evaluation.
+        first += (quality.WindowSeconds - (first % quality.WindowSeconds)) % quality.WindowSeconds;
+        for (var closed = first; closed <= last; closed += quality.WindowSeconds)
+        {
+            var evaluated = ActiveAlerts(state);
+            var changes = QualityAlerts.AfterWindow(
+                model,
+                policy,
+                windows,
+                closed,
+                aliases,
+                evaluated,
+                state.QualityStreaks,
+                now
+            );
+            state = MonitoringWindowClosing.Apply(
+                state with
+                {
+                    QualityThrough = closed,
+                    QualityStreaks = changes.Streaks,
+                },
+                changes,
+                evaluated,
+                options
+            );
+        }
+
+        return (state, windows.Count > 0);
+    }
+
+    private static IReadOnlyList<AlertSnapshot> ActiveAlerts(ModelWatchState state) =>
+        [
+            .. state.Alerts.Where(alert =>
+                alert.ClearedAt is null && QualityMeasures.IsQuality(alert.Measure)
+            ),
+        ];
+}

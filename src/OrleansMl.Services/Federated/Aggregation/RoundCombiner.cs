@@ -1,0 +1,211 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.Clusters;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Updates.Codecs;
+using OrleansMl.Updates.Noise;
+
+namespace OrleansMl.Services.Federated.Aggregation;
+
+/// <summary>
+/// The end of a round: partial sums, noise, the server's step, the next weights; or a robust rule in the place of the first two.
+/// Window by window, so that memory doesn't grow with the model. Without noise the same input gives the same files, byte for byte.
+/// </summary>
+public static class RoundCombiner
+{
+    /// <summary>Combines.</summary>
+    /// <param name="input">Files on this machine.</param>
+    /// <param name="strategy">The server's step.</param>
+    /// <param name="rule">Combines the updates one by one; null: their weighted mean.</param>
+    /// <param name="noise">Added to the sums; null: none.</param>
+    /// <param name="workers">Run the loops.</param>
+    /// <param name="cancellationToken">Ends it between two windows.</param>
+    /// <exception cref="ArgumentException">Sums, updates and strategy don't fit each other.</exception>
+    /// <exception cref="InvalidDataException">A file isn't what the layout says, or the step gave a weight that is no finite number; the message says which.</exception>
+    public static CombinedWeights Combine(
+        RoundInput input,
+        IServerStrategy strategy,
+        IRobustRule? rule,
+        ISumNoise? noise,
+        IWorkers workers,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(input);
+        ArgumentNullException.ThrowIfNull(strategy);
+        ArgumentNullException.ThrowIfNull(workers);
+        Check(input, strategy, rule, noise);
+        using var files = new StepFiles(input, strategy);
+        var step = new Step(input, strategy, files);
+        if (rule is not null)
+            rule.Combine(input.Updates!, step, workers, cancellationToken);
+        else
+            workers.ForEach(
+                RoundWindow.Count(input.Layout.Elements),
+                window =>
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    AddUp(input, strategy, noise, step, window);
+                }
+            );
+        return new CombinedWeights(files.Base, files.State, step.Norm());
+    }
+
+    private static void Check(
+        RoundInput input,
+        IServerStrategy strategy,
+        IRobustRule? rule,
+        ISumNoise? noise
+    )
+    {
+        var elements = input.Layout.Elements;
+        if (rule is not null)
+        {
+            if (input.Updates is not { } updates || updates.Elements != elements)
+                throw new ArgumentException(
+                    $"Robust aggregation requires individual updates with {elements} elements each; got {input.Updates?.Elements.ToString() ?? "none"}.",
+                    nameof(input)
+                );
+            if (strategy.Sums > 1 || noise is not null)
+                throw new ArgumentException(
+                    noise is not null
+                        ? "Robust aggregation cannot be combined with central differential privacy."
+                        : $"Robust aggregation cannot be combined with the strategy {strategy.Name}, which sends extra tensors with each update.",
+                    nameof(rule)
+                );
+            return;
+        }
+        if (input.Totals.Updates < 1 || input.Sums.Count == 0)
+            throw new ArgumentException(
+                "A round without updates cannot be aggregated.",
+                nameof(input)
+            );
+        foreach (var sum in input.Sums)
+            if (sum.Elements != elements || sum.Sets != strategy.Sums)
+                throw new ArgumentException(
+                    $"The summed device updates have the wrong size. The strategy {strategy.Name} expects {strategy.Sums} arrays of {elements} elements, but received {sum.Sets} arrays of {sum.Elements} elements.",
+                    nameof(input)
+                );
+    }
+
+    private static void AddUp(
+        RoundInput input,
+        IServerStrategy strategy,
+        ISumNoise? noise,
+        Step step,
+        long window
+    )
+    {
+        var (offset, count) = RoundWindow.At(window, input.Layout.Elements);
+        var totals = ArrayPool<long>.Shared.Rent(count);
+        var leaf = ArrayPool<long>.Shared.Rent(count);
+        var deltas = ArrayPool<double>.Shared.Rent(count * strategy.Sums);
+        try
+        {
+            for (var set = 0; set < strategy.Sums; set++)
+            {
+                var sums = totals.AsSpan(0, count);
+                sums.Clear();
+                foreach (var partial in input.Sums)
+                {
+                    partial.Read(set, offset, leaf.AsSpan(0, count));
+                    for (var i = 0; i < sums.Length; i++)
+                        sums[i] = unchecked(sums[i] + leaf[i]);
+                }
+                noise?.Add(sums);
+                // The scale is a power of two: the product is the factor's rounding alone.
+                var factor =
+                    strategy.Factor(set, input.Totals) / FixedPointScale.Unit(input.ScaleBits);
+                var delta = deltas.AsSpan(set * count, count);
+                for (var i = 0; i < delta.Length; i++)
+                    delta[i] = sums[i] * factor;
+            }
+            if (input.Shares.Count > 0)
+                ClusterShares.Divide(
+                    deltas.AsSpan(0, count),
+                    offset,
+                    input.Layout.Elements,
+                    input.Shares
+                );
+            step.Take(
+                offset,
+                deltas.AsSpan(0, count),
+                deltas.AsSpan(count, count * (strategy.Sums - 1))
+            );
+        }
+        finally
+        {
+            ArrayPool<long>.Shared.Return(totals);
+            ArrayPool<long>.Shared.Return(leaf);
+            ArrayPool<double>.Shared.Return(deltas);
+        }
+    }
+
+    /// <summary>The server's step, on windows that come from several threads and in any order.</summary>
+    private sealed class Step(RoundInput input, IServerStrategy strategy, StepFiles files)
+        : IWindowSink
+    {
+        private readonly ConcurrentBag<(long Offset, double Squares)> _changes = [];
+
+        public void Write(long offset, ReadOnlySpan<double> delta) => Take(offset, delta, []);
+
+        public void Take(long offset, ReadOnlySpan<double> delta, ReadOnlySpan<double> control)
+        {
+            var count = delta.Length;
+            var before = ArrayPool<float>.Shared.Rent(count);
+            var after = ArrayPool<float>.Shared.Rent(count);
+            var slots = ArrayPool<double>.Shared.Rent(count * strategy.Slots.Count);
+            try
+            {
+                var weights = after.AsSpan(0, count);
+                var kept = slots.AsSpan(0, count * strategy.Slots.Count);
+                files.Read(offset, weights, kept);
+                weights.CopyTo(before);
+                strategy.Apply(
+                    new StrategyWindow
+                    {
+                        Weights = weights,
+                        Delta = delta,
+                        Control = control,
+                        Slots = new StrategySlots(kept, count),
+                        Totals = input.Totals,
+                    }
+                );
+                input.Statistics?.Average(input, offset, before.AsSpan(0, count), delta, weights);
+                _changes.Add((offset, Squares(offset, before.AsSpan(0, count), weights)));
+                files.Write(offset, weights, kept);
+            }
+            finally
+            {
+                ArrayPool<float>.Shared.Return(before);
+                ArrayPool<float>.Shared.Return(after);
+                ArrayPool<double>.Shared.Return(slots);
+            }
+        }
+
+        /// <summary>Added up by place: the order in which windows were done doesn't show.</summary>
+        public double Norm() =>
+            Math.Sqrt(_changes.OrderBy(static c => c.Offset).Sum(static c => c.Squares));
+
+        private double Squares(long offset, ReadOnlySpan<float> before, ReadOnlySpan<float> after)
+        {
+            var squares = 0.0;
+            for (var i = 0; i < after.Length; i++)
+            {
+                if (!float.IsFinite(after[i]))
+                    throw new InvalidDataException(
+                        $"Training diverged: a weight in the tensor '{NameOf(input.Layout, offset + i)}' became {after[i]} in this round. Try a smaller learning rate on the devices or in the server's strategy ({strategy.Name})."
+                    );
+                var change = (double)after[i] - before[i];
+                squares += change * change;
+            }
+            return squares;
+        }
+
+        private static string NameOf(UpdateLayout layout, long element) =>
+            layout.Tensors[layout.Pieces(element, 1).Single().Tensor].Name;
+    }
+}

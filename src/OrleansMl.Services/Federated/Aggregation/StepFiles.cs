@@ -1,0 +1,154 @@
+using OrleansMl.Core.Federated.Rounds.Strategies;
+using OrleansMl.Updates.Codecs;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Services.Federated.Aggregation;
+
+/// <summary>The files that the server's step reads and writes, window by window: weights, and what the strategy keeps.</summary>
+internal sealed class StepFiles : IDisposable
+{
+    private const string BaseName = "base.safetensors";
+    private const string StateName = "state.safetensors";
+
+    private readonly UpdateLayout _layout;
+    private readonly IReadOnlyList<StrategySlot> _slots;
+    private readonly SafetensorsSource _oldBase;
+    private readonly SafetensorsTarget _newBase;
+    private readonly SafetensorsEntry[] _oldWeights;
+    private readonly SafetensorsEntry[] _newWeights;
+    private readonly SafetensorsEntry[] _forDevices = [];
+    private readonly int _slotForDevices = -1;
+    private readonly SafetensorsSource? _oldState;
+    private readonly SafetensorsTarget? _newState;
+    private readonly SafetensorsEntry[][] _oldSlots;
+    private readonly SafetensorsEntry[][] _newSlots;
+
+    public StepFiles(RoundInput input, IServerStrategy strategy)
+    {
+        _layout = input.Layout;
+        _slots = strategy.Slots;
+        Base = Path.Combine(input.Folder, BaseName);
+        try
+        {
+            _oldBase = SafetensorsSource.Open(input.Base);
+            _oldWeights = WeightsFile.Find(_oldBase.Header, _layout, SafetensorsType.F32);
+            _slotForDevices = _slots.ToList().FindIndex(static s => s.ForDevices);
+            _newBase = CreateBase();
+            _newWeights = WeightsFile.Find(_newBase.Header, _layout, SafetensorsType.F32);
+            if (_slotForDevices >= 0)
+                _forDevices = WeightsFile.Find(
+                    _newBase.Header,
+                    _layout,
+                    SafetensorsType.F32,
+                    UpdateFile.Prefix(1)
+                );
+            CopyOthers();
+            if (_slots.Count > 0)
+            {
+                State = Path.Combine(input.Folder, StateName);
+                _oldState = input.State is null ? null : SafetensorsSource.Open(input.State);
+                _newState = SafetensorsTarget.Create(
+                    State,
+                    _slots.SelectMany(slot =>
+                        _layout.Tensors.Select(t =>
+                            ($"{slot.Name}/{t.Name}", SafetensorsType.F64, t.Shape)
+                        )
+                    )
+                );
+            }
+            _oldSlots = FindSlots(_oldState?.Header);
+            _newSlots = FindSlots(_newState?.Header);
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Path of the new weights.</summary>
+    public string Base { get; }
+
+    /// <summary>Path of the strategy's new state; null when it keeps none.</summary>
+    public string? State { get; }
+
+    /// <summary>Reads a window of the weights, and of the slots one after the other.</summary>
+    public void Read(long offset, Span<float> weights, Span<double> slots)
+    {
+        WeightsFile.Read(_oldBase, _oldWeights, _layout, offset, weights);
+        for (var i = 0; i < _slots.Count; i++)
+        {
+            var slot = slots.Slice(i * weights.Length, weights.Length);
+            if (_oldState is null)
+                slot.Fill(_slots[i].Start);
+            else
+                WeightsFile.Read(_oldState, _oldSlots[i], _layout, offset, slot);
+        }
+    }
+
+    /// <summary>Writes a window; <paramref name="weights"/> is overwritten after it was written.</summary>
+    public void Write(long offset, Span<float> weights, ReadOnlySpan<double> slots)
+    {
+        WeightsFile.Write<float>(_newBase, _newWeights, _layout, offset, weights);
+        for (var i = 0; i < _slots.Count; i++)
+            WeightsFile.Write(
+                _newState!,
+                _newSlots[i],
+                _layout,
+                offset,
+                slots.Slice(i * weights.Length, weights.Length)
+            );
+        if (_slotForDevices < 0)
+            return;
+        var shared = slots.Slice(_slotForDevices * weights.Length, weights.Length);
+        for (var i = 0; i < shared.Length; i++)
+            weights[i] = (float)shared[i];
+        WeightsFile.Write<float>(_newBase, _forDevices, _layout, offset, weights);
+    }
+
+    public void Dispose()
+    {
+        _oldBase?.Dispose();
+        _newBase?.Dispose();
+        _oldState?.Dispose();
+        _newState?.Dispose();
+    }
+
+    private SafetensorsTarget CreateBase()
+    {
+        var old = _oldBase.Header;
+        if (
+            _slotForDevices < 0
+            || _layout.Tensors.All(t => _oldBase.Find(UpdateFile.Prefix(1) + t.Name) is not null)
+        )
+            return SafetensorsTarget.Create(Base, _oldBase);
+        return SafetensorsTarget.Create(
+            Base,
+            old.Entries.Select(static e => (e.Name, e.Type, e.Shape))
+                .Concat(
+                    _layout.Tensors.Select(static t =>
+                        (UpdateFile.Prefix(1) + t.Name, SafetensorsType.F32, t.Shape)
+                    )
+                ),
+            old.Metadata
+        );
+    }
+
+    /// <summary>Arrays that the step doesn't write: those that stay on the devices, counts of batches and the like.</summary>
+    private void CopyOthers()
+    {
+        var written = _newWeights.Concat(_forDevices).ToHashSet();
+        foreach (var entry in _newBase.Header.Entries.Where(e => !written.Contains(e)))
+            WeightsFile.Copy(_oldBase, _oldBase.Find(entry.Name)!, _newBase, entry);
+    }
+
+    private SafetensorsEntry[][] FindSlots(SafetensorsHeader? header) =>
+        header is null
+            ? []
+            :
+            [
+                .. _slots.Select(slot =>
+                    WeightsFile.Find(header, _layout, SafetensorsType.F64, slot.Name + "/")
+                ),
+            ];
+}

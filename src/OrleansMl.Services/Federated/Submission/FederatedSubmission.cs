@@ -1,0 +1,178 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Federated;
+using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Services.Projects;
+using OrleansMl.Services.Serving.Routing;
+using OrleansMl.Services.Training;
+
+namespace OrleansMl.Services.Federated.Submission;
+
+/// <summary>From a definition to a federated job, whoever submits it: read, find what it refers to, submit.</summary>
+/// <param name="grains">The cluster.</param>
+/// <param name="runs">Checks the run that makes the first weights.</param>
+/// <param name="projects">Determines which resources a job may use.</param>
+/// <param name="storage">Enforces the storage quota.</param>
+/// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
+public sealed class FederatedSubmission(
+    IGrainFactory grains,
+    RunSubmission runs,
+    IProjects projects,
+    ProjectStorage storage,
+    IStartCheck? startCheck = null
+)
+{
+    /// <summary>Submits a job. One of the same name and definition is the same job, whatever its aliases point at since.</summary>
+    /// <param name="text">The definition, YAML or JSON.</param>
+    /// <param name="require">Throws where the caller may not touch a model.</param>
+    /// <param name="by">Who asks.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="name">The name that it must have; null: any.</param>
+    public async Task<FederatedJobSnapshot> SubmitAsync(
+        string text,
+        Action<string> require,
+        string by,
+        CancellationToken cancellationToken,
+        string? name = null
+    )
+    {
+        var document = Read(text);
+        if (name is not null && document.Name != name)
+            throw new InvalidInputException(
+                $"name: the request names the job '{name}', but the job definition names it '{document.Name}'. Use the same name in both."
+            );
+        var grain = grains.GetGrain<IFederatedJobGrain>(document.Name);
+        var known = await grain.GetAsync(cancellationToken);
+        if (known is not null)
+            require(known.Spec.Model.RegisterAs);
+        else
+            await storage.RequireFreeSpaceAsync(document.Name, cancellationToken);
+        return await grain.SubmitAsync(
+            known?.Spec.Config == text
+                ? known.Spec
+                : await ResolveAsync(document, known?.Spec, require, by, cancellationToken),
+            cancellationToken
+        );
+    }
+
+    /// <summary>What a definition asks for, with all versions found; nothing changes.</summary>
+    /// <param name="text">The definition.</param>
+    /// <param name="known">The job that it is to change; null: none.</param>
+    /// <param name="require">Throws where the caller may not touch a model.</param>
+    /// <param name="by">Who asks.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public Task<FederatedSpec> PlanAsync(
+        string text,
+        FederatedSpec? known,
+        Action<string> require,
+        string by,
+        CancellationToken cancellationToken
+    ) => ResolveAsync(Read(text), known, require, by, cancellationToken);
+
+    /// <summary>Parses a definition.</summary>
+    /// <exception cref="InvalidInputException">The definition is invalid.</exception>
+    public static FederatedDocument Read(string text) =>
+        FederatedDocument.TryParse(text, out var document, out var errors)
+            ? document
+            : throw DocumentError.ToException("federated job", errors);
+
+    private async Task<FederatedSpec> ResolveAsync(
+        FederatedDocument document,
+        FederatedSpec? known,
+        Action<string> require,
+        string by,
+        CancellationToken cancellationToken
+    )
+    {
+        projects.Require(document.Name, document.GetUses());
+
+        // The same words mean the versions that they meant first: an alias may have moved since.
+        var before = known is null ? null : Read(known.Config);
+        var start =
+            before is not null && before.Start == document.Start
+                ? known!.Model.Start
+                : await StartAsync(document, require, cancellationToken);
+        if (document.Config is { } config && config != known?.Model.Config)
+            await RequireTrainableAsync(document, config, require, cancellationToken);
+        var dataset =
+            before is not null && before.Dataset == document.Dataset
+                ? known!.Evaluation?.Dataset
+                : await DatasetAsync(document.Dataset, cancellationToken);
+        var spec = document.Resolve(start, dataset, by);
+        foreach (var model in ClusterNames.Of(spec.Model))
+            require(model);
+
+        if (known is null && startCheck is not null)
+            await startCheck.CheckAsync(spec, cancellationToken);
+        return spec;
+    }
+
+    private async Task<ModelVersionId?> StartAsync(
+        FederatedDocument document,
+        Action<string> require,
+        CancellationToken cancellationToken
+    )
+    {
+        if (document.Start is not { } start)
+            return null;
+        require(start.Model);
+        var model =
+            await grains.GetGrain<IModelGrain>(start.Model).GetAsync(cancellationToken)
+            ?? throw new NotFoundException(
+                $"Model '{start.Model}', named in model.start, was not found."
+            );
+        return ModelRoutes.Resolve(model, start.Reference);
+    }
+
+    /// <summary>The run that makes the first weights is refused with the job, not after it; its errors stand at the key that holds it.</summary>
+    private async Task RequireTrainableAsync(
+        FederatedDocument document,
+        string config,
+        Action<string> require,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await runs.RequirePlannableAsync(config, require, cancellationToken);
+        }
+        catch (InvalidInputException refusal) when (refusal.Details is { } details)
+        {
+            var (line, column) = document.ConfigPlace;
+            throw DocumentError.ToException(
+                "federated job",
+                [
+                    .. details.Select(error => new DocumentError(
+                        line,
+                        column,
+                        "model.config",
+                        $"line {error.Line}, column {error.Column} of the configuration: {error.Message}"
+                    )),
+                ]
+            );
+        }
+    }
+
+    private async Task<DatasetVersionId?> DatasetAsync(
+        DatasetReference? dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        if (dataset is not { } reference)
+            return null;
+        var found =
+            await grains
+                .GetGrain<IDatasetGrain>(reference.Name)
+                .GetVersionAsync(reference.Version, cancellationToken)
+            ?? throw new NotFoundException(
+                $"Dataset {reference}, named in evaluation.dataset, was not found. Import it first."
+            );
+        return found.Id;
+    }
+}

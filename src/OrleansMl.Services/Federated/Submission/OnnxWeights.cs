@@ -1,0 +1,96 @@
+using OrleansMl.Core.Models;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Services.Federated.Submission;
+
+/// <summary>
+/// Puts other weights into an ONNX file without a tensor library: floats of the same shape have the same length, so that their
+/// bytes are overwritten where they lie and nothing else moves. The exporter names constants as the weights file does.
+/// </summary>
+public static class OnnxWeights
+{
+    private const int BlockBytes = 1 << 20;
+
+    /// <summary>Finds the constants that <see cref="Write"/> would overwrite.</summary>
+    /// <param name="model">An ONNX file.</param>
+    /// <param name="parameters">Parameters whose names and shapes the graph must have.</param>
+    /// <returns>One for each parameter, in their order.</returns>
+    /// <exception cref="InvalidDataException">It is no ONNX file, or lacks one of them; the message says which, what was expected and what came.</exception>
+    public static IReadOnlyList<OnnxInitializer> Find(
+        string model,
+        IReadOnlyList<ParameterSpec> parameters
+    )
+    {
+        ArgumentNullException.ThrowIfNull(parameters);
+        using var stream = File.OpenRead(model);
+        Dictionary<string, OnnxInitializer> found;
+        try
+        {
+            found = OnnxInitializerReader
+                .Read(stream)
+                .GroupBy(static i => i.Name)
+                .ToDictionary(static g => g.Key, static g => g.First());
+        }
+        catch (InvalidDataException error)
+        {
+            throw new InvalidDataException(
+                $"{Path.GetFileName(model)} is not a valid ONNX file: {error.Message}",
+                error
+            );
+        }
+        return
+        [
+            .. parameters.Select(p =>
+                !found.TryGetValue(p.Name, out var initializer)
+                    ? throw new InvalidDataException(
+                        $"{Path.GetFileName(model)} has no float32 initializer '{p.Name}' (an ONNX weight tensor), so the model's weights cannot be updated. Start from a model version that was trained in this cluster."
+                    )
+                : !initializer.Shape.SequenceEqual(p.Shape)
+                || initializer.Bytes != p.Elements * sizeof(float)
+                    ? throw new InvalidDataException(
+                        $"Initializer '{p.Name}' in {Path.GetFileName(model)} has shape [{string.Join(", ", initializer.Shape)}] and holds {initializer.Bytes} bytes. Expected float32 weights of shape [{string.Join(", ", p.Shape)}]."
+                    )
+                : initializer
+            ),
+        ];
+    }
+
+    /// <summary>Writes a copy of a model with other weights.</summary>
+    /// <param name="model">The ONNX file; stays as it is.</param>
+    /// <param name="weights">A safetensors file with the parameters, 32-bit floats.</param>
+    /// <param name="parameters">What is replaced; all other constants stay.</param>
+    /// <param name="to">The file to write; replaced when it is there.</param>
+    /// <exception cref="InvalidDataException">A file isn't what was expected; the message says how.</exception>
+    public static void Write(
+        string model,
+        string weights,
+        IReadOnlyList<ParameterSpec> parameters,
+        string to
+    )
+    {
+        var places = Find(model, parameters);
+        using var source = SafetensorsSource.Open(weights);
+        File.Copy(model, to, overwrite: true);
+        // A copy of a read-only artifact is read-only too.
+        File.SetAttributes(to, FileAttributes.Normal);
+        using var target = File.OpenHandle(to, FileMode.Open, FileAccess.Write);
+        var block = new byte[BlockBytes];
+        for (var i = 0; i < parameters.Count; i++)
+        {
+            var (parameter, place) = (parameters[i], places[i]);
+            if (
+                source.Find(parameter.Name) is not { Type: SafetensorsType.F32 } entry
+                || !entry.Shape.SequenceEqual(parameter.Shape)
+            )
+                throw new InvalidDataException(
+                    $"{Path.GetFileName(weights)} has no tensor '{parameter.Name}' of type F32 and shape [{string.Join(", ", parameter.Shape)}]."
+                );
+            for (long offset = 0; offset < place.Bytes; offset += block.Length)
+            {
+                var part = block.AsSpan(0, (int)Math.Min(block.Length, place.Bytes - offset));
+                source.Read(entry, offset, part);
+                RandomAccess.Write(target, part, place.Offset + offset);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Services.Federated.Aggregation;
+
+namespace OrleansMl.Services.Federated.Submission;
+
+/// <summary>A job's start as its rounds need it; the artifacts are in the store. The same start gives the same hashes.</summary>
+[GenerateSerializer, Immutable]
+[Alias("oml.PreparedModel")]
+internal sealed record PreparedModel
+{
+    // The SDKs run a full batch in parts of at most this many examples.
+    private const int FullBatchPart = 33;
+
+    /// <summary>The version it was made of.</summary>
+    [Id(0)]
+    public required ModelVersionId Start { get; init; }
+
+    /// <summary>The shared weights that the first round begins with, safetensors of 32-bit floats. Each later round's file has the same size.</summary>
+    [Id(1)]
+    public required ArtifactId Base { get; init; }
+
+    /// <summary>The size of <see cref="Base"/>.</summary>
+    [Id(2)]
+    public required long BaseBytes { get; init; }
+
+    /// <summary>The shared tensors: names, shapes, order; JSON.</summary>
+    [Id(3)]
+    public required ArtifactId Layout { get; init; }
+
+    /// <summary>The same for devices, with the network where it is one of dense layers.</summary>
+    [Id(4)]
+    public required DevicePlanModel Model { get; init; }
+
+    /// <summary>Values in all shared tensors.</summary>
+    [Id(5)]
+    public required long Elements { get; init; }
+
+    /// <summary>The training graph and its files, or null if the job has none.</summary>
+    [Id(6)]
+    public DevicePackage? Package { get; init; }
+
+    /// <summary>Whether the shared tensors are defined by <see cref="Package"/>, and are not simply those of the start version.</summary>
+    [Id(7)]
+    public bool RequiresGraph { get; init; }
+
+    /// <summary>The running statistics among the shared tensors, or null if there are none.</summary>
+    [Id(8)]
+    public BatchNormStatistics? Statistics { get; init; }
+
+    /// <summary>The notes for the job's operator, or null if release 0.3.0 prepared the job.</summary>
+    [Id(9)]
+    public IReadOnlyList<string>? Notes { get; init; }
+
+    /// <summary>Returns the package whose model file gets the trained weights, or null if the start version's own file does.</summary>
+    public DevicePackage? Template() => RequiresGraph ? Package : null;
+
+    /// <summary>Returns the manifest and the files that it names.</summary>
+    public IEnumerable<ArtifactId> DeviceFiles() =>
+        Package?.Files.Select(static file => file.Sha256) ?? [];
+
+    /// <summary>Returns all of the package's artifacts.</summary>
+    public IReadOnlyList<ArtifactId> PackageFiles() => Package?.Artifacts() ?? [];
+
+    /// <summary>Describes the model to devices. The memory that they need depends on the batch size, which can change between rounds.</summary>
+    public DevicePlanModel Describe(LocalWork work)
+    {
+        if (Package is null)
+            return Model;
+
+        var graph = Package.ToGraph(work.Batch > 0 ? work.Batch : FullBatchPart);
+        return Model with { Graph = graph with { Required = RequiresGraph } };
+    }
+}

@@ -1,0 +1,79 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Training;
+using OrleansMl.Updates.Safetensors;
+
+namespace OrleansMl.Services.Federated.Submission;
+
+/// <summary>Rejects the models that devices cannot or must not train, and finds those that need a training graph.</summary>
+internal sealed class StartCheck(
+    StartModel models,
+    TrainingStarts starts,
+    RoundFiles files,
+    TrainingGraphs graphs
+) : IStartCheck
+{
+    public async Task CheckAsync(FederatedSpec spec, CancellationToken cancellationToken)
+    {
+        var requiresGraph = spec.Model.Tuning is not null;
+        if (spec.Model.Start is { } start)
+            (_, requiresGraph) = await InspectAsync(
+                spec,
+                await models.FindAsync(start, template: null, cancellationToken),
+                cancellationToken
+            );
+
+        if (requiresGraph || spec.Model.Graph is true)
+            await graphs.CheckAsync(spec, cancellationToken);
+        else if (spec.Model.Graph is false)
+            await graphs.RequireUpgradeAsync(cancellationToken);
+    }
+
+    /// <summary>Returns the version's plan, if it has one, and whether only a training graph can train it.</summary>
+    /// <exception cref="InvalidInputException">The version is not for devices.</exception>
+    public async Task<(ModelPlan? Plan, bool RequiresGraph)> InspectAsync(
+        FederatedSpec spec,
+        ModelVersionSnapshot version,
+        CancellationToken cancellationToken
+    )
+    {
+        if (version.Weights is not { } weights)
+            return (null, true);
+
+        var plan = await starts.FindPlanAsync(version, cancellationToken);
+        if (plan?.Trees is not null)
+            throw new InvalidInputException(
+                $"{version.Id} is a boosted tree model, which has no gradients. Start from a neural network or a linear model."
+            );
+
+        using var file = await files.AcquireAsync(weights, cancellationToken);
+        if (HasTrainingRows(file.Path))
+            throw new InvalidInputException(
+                $"{version.Id} is or contains a kernel model. Kernel models are not sent to devices, because their weights contain training rows. Start from a neural network or a linear model."
+            );
+
+        if (plan?.Heads.Any(static head => head.Type is FeatureType.Representation) == true)
+            throw new InvalidInputException(
+                $"{version.Id} outputs a representation (an embedding). Embedding models can be trained only in the cluster, not on devices. Start from a model that predicts a target."
+            );
+
+        var requiresGraph =
+            spec.Model.Tuning is not null
+            || plan?.Graph is not null
+            || version.Signature.Inputs.Any(static input => input.Preprocessed);
+        return (plan, requiresGraph);
+    }
+
+    /// <summary>Reads the weights rather than the plan, because an ensemble has no plan but may have a kernel model as a member.</summary>
+    private static bool HasTrainingRows(string weights)
+    {
+        using var source = SafetensorsSource.Open(weights);
+        return source.Header.Entries.Any(entry =>
+            entry.Name.EndsWith($".{ParameterNames.Centers}", StringComparison.Ordinal)
+        );
+    }
+}

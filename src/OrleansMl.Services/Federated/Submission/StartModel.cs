@@ -1,0 +1,114 @@
+using System.Security.Cryptography;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Serving;
+using OrleansMl.Services.Federated.Packaging;
+using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Operations;
+using OrleansMl.Updates.Codecs;
+
+namespace OrleansMl.Services.Federated.Submission;
+
+/// <summary>The version that a job began with: later weights are written into a copy of its model file, which keeps all else.</summary>
+internal sealed class StartModel(IGrainFactory grains, RoundFiles files, IInferenceEngine engine)
+{
+    /// <summary>Returns the version's record, with the files and signature of the template if there is one.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    /// <exception cref="InvalidInputException">It is a pipeline.</exception>
+    public async Task<ModelVersionSnapshot> FindAsync(
+        ModelVersionId id,
+        DevicePackage? template,
+        CancellationToken cancellationToken
+    )
+    {
+        var version =
+            await grains
+                .GetGrain<IModelGrain>(id.Name)
+                .GetVersionAsync(id.Version, cancellationToken)
+            ?? throw new NotFoundException($"Model version {id} was not found.");
+        if (version.Pipeline is not null)
+            throw new InvalidInputException(
+                $"{id} is a pipeline and has no weights. Start from one of its models."
+            );
+
+        if (template is null)
+            return version;
+        return version with
+        {
+            Onnx = template.Onnx,
+            Weights = template.AllWeights,
+            Signature = template.Signature,
+        };
+    }
+
+    /// <summary>Refuses a model file that doesn't hold its version's weights as they are: with the same weights written into it, it must stay the same file.</summary>
+    /// <param name="version">The version.</param>
+    /// <param name="weights">Its weights' file.</param>
+    /// <param name="layout">What is going to be replaced.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="InvalidDataException">A constant is missing, has another shape, or holds something else.</exception>
+    public async Task CheckAsync(
+        ModelVersionSnapshot version,
+        string weights,
+        UpdateLayout layout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var folder = new RoundFolder();
+        using var model = await files.AcquireAsync(version.Onnx, cancellationToken);
+        var copy = folder.File("model.onnx");
+        var same = await DedicatedThread.RunAsync(
+            () =>
+            {
+                OnnxWeights.Write(model.Path, weights, layout.Tensors, copy);
+                using var stream = File.OpenRead(copy);
+                return ArtifactId.FromDigest(SHA256.HashData(stream)) == version.Onnx;
+            },
+            cancellationToken
+        );
+        if (!same)
+            throw new InvalidDataException(
+                $"Federated training cannot start from {version.Id}, because the version's ONNX file does not match its weights file."
+            );
+    }
+
+    /// <summary>Writes a model file with other weights and runs it once in the engine that will serve it.</summary>
+    /// <param name="version">The job's start.</param>
+    /// <param name="template">The package that the version was found with, if any.</param>
+    /// <param name="weights">The file with the weights.</param>
+    /// <param name="layout">What is replaced.</param>
+    /// <param name="to">The file to write.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The path of the weights file to register with the model file.</returns>
+    /// <exception cref="InvalidInputException">The engine refuses the file.</exception>
+    public async Task<string> WriteAsync(
+        ModelVersionSnapshot version,
+        DevicePackage? template,
+        string weights,
+        UpdateLayout layout,
+        string to,
+        CancellationToken cancellationToken
+    )
+    {
+        using var model = await files.AcquireAsync(version.Onnx, cancellationToken);
+        using var initial = template is null
+            ? null
+            : await files.AcquireAsync(template.AllWeights, cancellationToken);
+        var registered = initial is null ? weights : Path.ChangeExtension(to, "safetensors");
+
+        return await DedicatedThread.RunAsync(
+            () =>
+            {
+                if (initial is null)
+                    OnnxWeights.Write(model.Path, weights, layout.Tensors, to);
+                else
+                    VersionFiles.Write(model.Path, initial.Path, weights, to, registered);
+                engine.Load(to, version.Signature).Dispose();
+                return registered;
+            },
+            cancellationToken
+        );
+    }
+}

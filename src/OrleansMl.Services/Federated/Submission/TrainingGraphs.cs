@@ -1,0 +1,163 @@
+using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Federated.Configuration;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Operations;
+using OrleansMl.Services.Federated.Rounds;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Federated.Submission;
+
+/// <summary>Gets a job's training graph from a compute slot, and decides when the job starts without one.</summary>
+internal sealed class TrainingGraphs(
+    IGrainFactory grains,
+    IClusterUpgrade upgrade,
+    IOptions<FederatedOptions> options,
+    TimeProvider time,
+    IDevicePackages? packages = null
+)
+{
+    private const string NoSlot =
+        "No silo in the cluster can train. Install the package orleansml-training on a silo with the role 'train'.";
+
+    // A pool that has just moved to another silo knows no slots until the next heartbeats arrive.
+    private const int SlotAttempts = 15;
+    private static readonly TimeSpan SlotInterval = TimeSpan.FromSeconds(1);
+
+    private IDevicePackages Packages =>
+        packages ?? throw new InvalidInputException("This cluster cannot build training graphs.");
+
+    /// <summary>Rejects a job whose graph cannot be built. Needs no compute slot.</summary>
+    public async Task CheckAsync(FederatedSpec spec, CancellationToken cancellationToken)
+    {
+        if (spec.Model.Graph is false)
+            throw new InvalidInputException(
+                "model.graph: expected true, got false. Imported models, pretrained encoders, image files and the keys that select what is trained all need a training graph."
+            );
+
+        await RequireUpgradeAsync(cancellationToken);
+        if (spec.Model.Start is { } start)
+            await Packages.CheckAsync(start, TuningOf(spec), cancellationToken);
+    }
+
+    /// <summary>Throws while silos of release 0.3.0 may run, because they would drop the graph from the job's state.</summary>
+    public Task RequireUpgradeAsync(CancellationToken cancellationToken) =>
+        upgrade.RequireAsync(
+            IClusterUpgrade.Since030,
+            "Training graphs for devices",
+            cancellationToken
+        );
+
+    /// <summary>Builds the graph. If the job can do without it, a failure becomes a note.</summary>
+    public async Task<(DevicePackage? Package, IReadOnlyList<string> Notes)> BuildAsync(
+        FederatedSpec spec,
+        bool isRequired,
+        CancellationToken cancellationToken
+    )
+    {
+        if (isRequired || spec.Model.Graph is true)
+        {
+            await CheckAsync(spec, cancellationToken);
+            return await RunAsync(spec, cancellationToken);
+        }
+
+        if (spec.Model.Graph is false)
+            return (null, []);
+
+        var limit = options.Value.OptionalGraphTimeout;
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(
+            timeout.Token,
+            cancellationToken
+        );
+        try
+        {
+            await CheckAsync(spec, linked.Token);
+            return await HasSlotsAsync(linked.Token)
+                ? await RunAsync(spec, linked.Token)
+                : Without(NoSlot);
+        }
+        catch (Exception error)
+            when (error
+                    is InvalidInputException
+                        or InvalidDataException
+                        or ConflictException
+                        or OverloadedException
+            )
+        {
+            return Without(error.Message);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            await CancelAsync(spec);
+            return Without(
+                $"No compute slot built it within {limit.TotalSeconds:N0} s. To try again, cancel and resume the job."
+            );
+        }
+    }
+
+    /// <summary>Cancels the task that builds the graph, if it exists.</summary>
+    public Task CancelAsync(FederatedSpec spec) =>
+        packages?.CancelAsync(spec.Name, StartOf(spec), TuningOf(spec), spec.Seed)
+        ?? Task.CompletedTask;
+
+    private async Task<(DevicePackage?, IReadOnlyList<string>)> RunAsync(
+        FederatedSpec spec,
+        CancellationToken cancellationToken
+    )
+    {
+        var slots = await GetSlotsAsync(cancellationToken);
+        if (!slots.Any(static slot => slot is { Run: null, Work: null, Problem: null }))
+            await grains
+                .GetGrain<IFederatedRounds>(spec.Name)
+                .HeldUpAsync(
+                    0,
+                    $"its training graph needs a free compute slot.{(slots.Count == 0 ? $" {NoSlot}" : "")}"
+                );
+
+        var package = await Packages.BuildAsync(
+            spec.Name,
+            StartOf(spec),
+            TuningOf(spec),
+            spec.Seed,
+            cancellationToken
+        );
+        return (package, package.Notes);
+    }
+
+    private async Task<bool> HasSlotsAsync(CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < SlotAttempts; attempt++)
+        {
+            if ((await GetSlotsAsync(cancellationToken)).Count > 0)
+                return true;
+            await Task.Delay(SlotInterval, time, cancellationToken);
+        }
+
+        return false;
+    }
+
+    private async Task<IReadOnlyList<SlotSnapshot>> GetSlotsAsync(
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await grains
+                .GetGrain<ITrainingPoolGrain>(ITrainingPoolGrain.Key)
+                .GetAsync(cancellationToken)
+        ).Slots;
+
+    private static (DevicePackage?, IReadOnlyList<string>) Without(string reason) =>
+        (
+            null,
+            [
+                $"The job has no training graph, so only devices with their own training code can take part. {reason}",
+            ]
+        );
+
+    private static ModelVersionId StartOf(FederatedSpec spec) => spec.Model.Start!.Value;
+
+    private static string? TuningOf(FederatedSpec spec) => StatisticsRules.Apply(spec).ToJson();
+}

@@ -1,0 +1,350 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Monitoring.Descriptors;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Serving;
+using OrleansMl.Services.Serving.Prediction;
+
+namespace OrleansMl.Services.Monitoring;
+
+/// <summary>
+/// Looks at calls of watched models. On the hot path it copies the sampled ones into a bounded queue and wakes nobody; a thread of its
+/// own counts them a little later. A full queue drops the copy, never the call. Thread-safe.
+/// </summary>
+internal sealed partial class CallWatcher(
+    WatchProfiles profiles,
+    Lazy<DistanceDetectors> detectors,
+    PayloadLog rows,
+    PredictionLog predictions,
+    ILocalSiloDetails silo,
+    IOptions<WatchOptions> options,
+    TimeProvider time,
+    ILogger<CallWatcher> logger
+) : IInferenceObserver, IDisposable
+{
+    private readonly WatchOptions _options = options.Value;
+    private readonly string _prefix =
+        $"{silo.SiloAddress.GetConsistentHashCode():x8}{silo.SiloAddress.Generation:x}";
+    private readonly ConcurrentQueue<QueuedCall> _queue = new();
+    private readonly ConcurrentDictionary<ModelVersionId, WatchedVersionCounts> _versions = new();
+    private readonly AutoResetEvent _wake = new(false);
+    private readonly Lock _drain = new();
+    private readonly Lock _start = new();
+    private ITimer? _timer;
+    private int _isDue;
+    private int _queued;
+    private long _queuedBytes;
+    private long _calls;
+    private volatile bool _started;
+    private volatile bool _stopped;
+
+    /// <summary>This start of the silo.</summary>
+    public string Reporter { get; } = silo.SiloAddress.ToParsableString();
+
+    /// <summary>What this silo counts.</summary>
+    public IEnumerable<WatchedVersionCounts> Versions => _versions.Values;
+
+    public void Answered(
+        in InferenceRoute route,
+        InferenceRequest request,
+        InferenceResponse response
+    )
+    {
+        if (route.Snapshot.Serving.Policy.Watch is not { } watch || route.Call.IsUnmonitored)
+            return;
+        Copy(route, watch, request, response);
+        Identified(route, response);
+    }
+
+    public void Identified(in InferenceRoute route, InferenceResponse response)
+    {
+        if (route.Snapshot.Serving.Policy.Watch?.Quality is { } quality)
+            predictions.Take(route, quality, response);
+    }
+
+    /// <summary>Forgets a version's counts; its next call begins anew.</summary>
+    public void Forget(ModelVersionId version) => _versions.TryRemove(version, out _);
+
+    /// <summary>Looks at all calls that wait now. The watcher's thread calls it, and whoever must see the counts of what was answered before.</summary>
+    public void Drain()
+    {
+        lock (_drain)
+        {
+            // The limit is of versions that are counted at a time: who isn't called any more makes room.
+            var isFull = _versions.Count >= _options.VersionLimit;
+            foreach (var version in _versions.Values)
+            {
+                Settle(version);
+                if (isFull && version.IsIdle)
+                    Forget(version.Version);
+            }
+            // Photos can arrive faster than they are described, and reports wait for this lock.
+            for (var left = _queue.Count; left > 0 && _queue.TryDequeue(out var call); left--)
+                Look(call);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_start)
+        {
+            // The container, which knows it by two names, disposes it as often.
+            if (_stopped)
+                return;
+            _stopped = true;
+            _timer?.Dispose();
+            // The thread, which owns the event from its start, ends by it.
+            if (_started)
+                _wake.Set();
+            else
+                _wake.Dispose();
+        }
+    }
+
+    private void Copy(
+        in InferenceRoute route,
+        WatchPolicy watch,
+        InferenceRequest request,
+        InferenceResponse response
+    )
+    {
+        var id = request.Id is { Length: > 0 and <= MaxIdLength } own
+            ? own
+            : $"{_prefix}-{Interlocked.Increment(ref _calls):x}";
+        var draw = CallSampling.Draw(id);
+        if (draw >= watch.Sample && !(draw < watch.Payloads?.Sample))
+            return;
+        var bytes = Bytes(request.Inputs) + Bytes(response.Outputs);
+        if (
+            bytes > MaxCallBytes
+            || Volatile.Read(ref _queued) >= _options.QueuedCalls
+            || Volatile.Read(ref _queuedBytes) + bytes > _options.QueuedBytes
+        )
+        {
+            Drop("queue");
+            return;
+        }
+        Interlocked.Increment(ref _queued);
+        Interlocked.Add(ref _queuedBytes, bytes);
+        _queue.Enqueue(
+            QueuedCall.Copy(
+                new WatchedCall
+                {
+                    Version = route.Version,
+                    Reference = route.Call.Reference,
+                    At = time.GetUtcNow(),
+                    CallId = id,
+                    Caller = route.Call.Caller,
+                    Inputs = request.Inputs,
+                    Imputed = route.Call.Imputed,
+                    Outputs = response.Outputs,
+                },
+                route.Snapshot.Serving,
+                draw,
+                (int)bytes
+            )
+        );
+        if (!_started)
+            Start();
+        LookSoon();
+    }
+
+    // Without calls nothing ticks. The first call of a period sets the timer, the others find it set.
+    private void LookSoon()
+    {
+        if (Volatile.Read(ref _isDue) == 0 && Interlocked.Exchange(ref _isDue, 1) == 0)
+            _timer?.Change(_options.DrainPeriod, Timeout.InfiniteTimeSpan);
+    }
+
+    private static long Bytes(IReadOnlyList<InferenceTensor> tensors)
+    {
+        var bytes = 0L;
+        for (var i = 0; i < tensors.Count; i++)
+            bytes += tensors[i].Data.Length;
+        return bytes;
+    }
+
+    private void Look(QueuedCall call)
+    {
+        var id = call.Call.Version;
+        if (!_versions.TryGetValue(id, out var version))
+        {
+            if (_versions.Count >= _options.VersionLimit)
+            {
+                Done(call, "versions");
+                return;
+            }
+            _versions[id] = version = new WatchedVersionCounts(id);
+        }
+        // An older revision's calls may still come from a route read before.
+        if (call.Serving.Revision > version.Revision)
+        {
+            version.Revision = call.Serving.Revision;
+            var (current, serving) = (version.Counter, call.Serving);
+            version.Loading = Task.Run(() => LoadAsync(id, serving, current));
+        }
+        Settle(version);
+        if (version.Loading is null && version.Counter is not null)
+            Count(call, version.Counter);
+        else if (!version.TryHold(call))
+            Done(call, "loading");
+    }
+
+    /// <summary>Returns the counter for a policy: the current one if its counts remain comparable.</summary>
+    private async Task<VersionCounter> LoadAsync(
+        ModelVersionId id,
+        ServingPolicySnapshot serving,
+        VersionCounter? current
+    )
+    {
+        var profile = await profiles.GetAsync(id, serving, CancellationToken.None);
+        if (current?.Profile.Key == profile.Key)
+            return current;
+
+        var detector = profile.Distance is { } plan
+            ? await detectors.Value.FitAsync(plan, CancellationToken.None)
+            : null;
+        List<DescriptorReference> descriptors = [];
+        foreach (var input in profile.Descriptors)
+            descriptors.Add(await detectors.Value.FitAsync(input, CancellationToken.None));
+        return new VersionCounter(profile, _options.UnreportedWindows, detector)
+        {
+            Descriptors = descriptors,
+        };
+    }
+
+    /// <summary>Takes a profile that has come.</summary>
+    private void Settle(WatchedVersionCounts version)
+    {
+        if (version.Loading is not { IsCompleted: true } loading)
+            return;
+        version.Loading = null;
+        if (loading.IsCompletedSuccessfully)
+        {
+            version.Counter = Completed(loading);
+        }
+        else
+        {
+            LogNoProfile(loading.Exception?.InnerException, version.Version);
+            // Read anew for the next call.
+            version.Revision = -1;
+        }
+        while (version.Pending.TryDequeue(out var call))
+        {
+            if (version.Counter is { } counter && loading.IsCompletedSuccessfully)
+                Count(call, counter);
+            else
+                Done(call, "loading");
+        }
+    }
+
+    private static VersionCounter Completed(Task<VersionCounter> task) =>
+        task.GetAwaiter().GetResult();
+
+    private void Count(QueuedCall call, VersionCounter counter)
+    {
+        var watch = call.Serving.Policy.Watch!;
+        try
+        {
+            if (call.Draw < watch.Sample)
+            {
+                var outliers = counter.Add(
+                    counter.Profile.Unpack(call.Call, except: []),
+                    watch.Outliers,
+                    watch.OutOfDistribution?.Examples ?? 0
+                );
+                WatchTelemetry.Calls.Add(1);
+                if (outliers > 0)
+                    WatchTelemetry.Outliers.Add(outliers);
+            }
+            if (watch.Payloads is { } payloads && call.Draw < payloads.Sample)
+            {
+                if (!rows.TryAdd(counter.Profile.ForLog(call.Call, payloads.Exclude), payloads))
+                    WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", "payloads"));
+            }
+        }
+        finally
+        {
+            Done(call, null);
+        }
+    }
+
+    private void Done(QueuedCall call, string? dropped)
+    {
+        Interlocked.Decrement(ref _queued);
+        Interlocked.Add(ref _queuedBytes, -call.Bytes);
+        call.Return();
+        if (dropped is not null)
+            Drop(dropped);
+    }
+
+    private static void Drop(string reason) =>
+        WatchTelemetry.Dropped.Add(1, GrainTelemetry.Tag("reason", reason));
+
+    private void Start()
+    {
+        lock (_start)
+        {
+            if (_started || _stopped)
+                return;
+            _timer = time.CreateTimer(
+                static watcher => ((CallWatcher)watcher!).Wake(),
+                this,
+                Timeout.InfiniteTimeSpan,
+                Timeout.InfiniteTimeSpan
+            );
+            new Thread(Work) { IsBackground = true, Name = "model-watch" }.Start();
+            _started = true;
+        }
+    }
+
+    private void Wake()
+    {
+        lock (_start)
+        {
+            // A tick may still come after the timer was disposed.
+            if (!_stopped)
+                _wake.Set();
+        }
+    }
+
+    private void Work()
+    {
+        using var wake = _wake;
+        while (!_stopped)
+        {
+            wake.WaitOne();
+            Interlocked.Exchange(ref _isDue, 0);
+            try
+            {
+                Drain();
+            }
+            catch (Exception error)
+            {
+                LogFailed(error);
+            }
+            // They wait for their version's profile, or came meanwhile.
+            if (Volatile.Read(ref _queued) > 0)
+                LookSoon();
+        }
+    }
+
+    // One array holds a call's tensors.
+    private const long MaxCallBytes = 1L << 30;
+
+    // Longer ids are not kept: they would take more memory than the call's tensors.
+    private const int MaxIdLength = 200;
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The monitoring baseline of {Version} could not be read. Requests to this version are not monitored until the baseline is readable."
+    )]
+    private partial void LogNoProfile(Exception? error, ModelVersionId version);
+
+    [LoggerMessage(LogLevel.Error, "A prediction request could not be recorded for monitoring.")]
+    private partial void LogFailed(Exception error);
+}

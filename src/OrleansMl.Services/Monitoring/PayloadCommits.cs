@@ -1,0 +1,111 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Serving;
+
+namespace OrleansMl.Services.Monitoring;
+
+/// <summary>Makes parts of copied calls versions of data sets: one shard a part, appended to the newest version where its columns are the same and it has room, else begun afresh.</summary>
+internal sealed class PayloadCommits(
+    IGrainFactory grains,
+    IDatasetShardWriter? writer = null,
+    Suppressions? suppressions = null
+)
+{
+    // A manifest names every shard of its version, and rides in messages.
+    private const int MaxShards = 1_000;
+
+    // Other silos append to the same data set; each try reads what is there now.
+    private const int Tries = 5;
+
+    public async Task WriteAsync(PayloadPart part, CancellationToken cancellationToken)
+    {
+        if (writer is null)
+            throw new InvalidInputException(
+                "This process cannot write dataset files, because it has no dataset writer."
+            );
+        using var writes = new ArtifactWriteScope();
+
+        var rows = part.Table.ToBatch();
+        if (
+            suppressions is not null
+            && await suppressions.FindAsync(part.Dataset, cancellationToken) is { } erased
+        )
+            rows = new RowEraser(erased, part.Table.Schema).Apply(rows);
+        if (rows.Rows == 0)
+            return;
+
+        var written = await writer.WriteAsync(part.Table.Schema, rows, cancellationToken);
+        var dataset = grains.GetGrain<IDatasetGrain>(part.Dataset);
+        for (var attempt = 1; ; attempt++)
+        {
+            var there = await dataset.GetAsync(cancellationToken);
+            if (there is not null)
+                await OutgrownVersions.DeleteAsync(
+                    dataset,
+                    there,
+                    part.Policy.KeptVersions,
+                    cancellationToken
+                );
+            try
+            {
+                await dataset.CommitAsync(Commit(part, written, there?.Latest), cancellationToken);
+                return;
+            }
+            catch (ConflictException) when (attempt < Tries)
+            {
+                // Another silo was first.
+            }
+        }
+    }
+
+    private static DatasetCommit Commit(
+        PayloadPart part,
+        WrittenShard written,
+        DatasetManifest? latest
+    )
+    {
+        var parent =
+            latest is not null
+            && latest.Rows + written.Shard.Rows <= part.Policy.MaxRows
+            && latest.Shards.Count < MaxShards
+            && SameColumns(latest.Schema, written.Schema)
+                ? latest
+                : null;
+        return new DatasetCommit
+        {
+            // The rows name their calls, so that no two parts have the same bytes.
+            CommandId = $"payloads/{written.Shard.Artifact.Hex}",
+            AppendTo = parent?.Id.Version,
+            ParentErasedAt = parent?.ErasedAt,
+            Schema = parent is null
+                ? written.Schema
+                : DatasetSchemas.Append(parent, written.Schema),
+            NewShards = [written.Shard],
+            Splits = new SplitPolicy(),
+            Statistics = parent is null
+                ? written.Statistics
+                : DatasetStatistics.Combine(
+                    parent.Statistics,
+                    written.Statistics,
+                    new StatisticsLimits()
+                ),
+            Source = $"calls of model {part.Model}",
+        };
+    }
+
+    private static bool SameColumns(
+        IReadOnlyList<DatasetColumn> a,
+        IReadOnlyList<DatasetColumn> b
+    ) =>
+        a.Count == b.Count
+        && a.Zip(b)
+            .All(pair =>
+                pair.First.Name == pair.Second.Name
+                && pair.First.Kind == pair.Second.Kind
+                && pair.First.Shape.SequenceEqual(pair.Second.Shape)
+            );
+}

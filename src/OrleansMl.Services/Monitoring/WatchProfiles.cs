@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Services.Projects;
+using OrleansMl.Services.Serving.Explanations;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Services.Monitoring;
+
+/// <summary>Versions' profiles on this silo. What one is made of never changes within a revision of the policy, so that a remembered one needs no check. Thread-safe.</summary>
+internal sealed class WatchProfiles(
+    IModelSource models,
+    IGrainFactory grains,
+    IProjects projects,
+    ILocalArtifacts? artifacts = null
+) : IExplanationReferences
+{
+    private static readonly WatchPolicy Unwatched = new();
+    private const int MaxRemembered = 1_024;
+    private readonly ConcurrentDictionary<
+        (ModelVersionId Version, long Revision, bool IsRevoked),
+        VersionProfile
+    > _profiles = new();
+
+    public Task<VersionProfile> GetAsync(
+        ModelVersionId version,
+        RouteSnapshot route,
+        CancellationToken cancellationToken
+    ) => GetAsync(version, route.Serving, cancellationToken);
+
+    /// <summary>The profile of a version under a policy; one that doesn't watch counts as all defaults.</summary>
+    /// <exception cref="NotFoundException">No such version.</exception>
+    public async Task<VersionProfile> GetAsync(
+        ModelVersionId version,
+        ServingPolicySnapshot serving,
+        CancellationToken cancellationToken
+    )
+    {
+        var policy = serving.Policy.Watch ?? Unwatched;
+        // A reference dataset that is no longer shared is treated like one that was deleted.
+        var isRevoked =
+            policy.Reference is { } reference
+            && !projects.MayRead(
+                projects.OwnerOf(version.Name),
+                ResourceKind.Dataset,
+                reference.Name
+            );
+        var key = (version, serving.Revision, isRevoked);
+        if (_profiles.TryGetValue(key, out var known))
+            return known;
+
+        var record =
+            await models.FindVersionAsync(version, cancellationToken)
+            ?? throw new NotFoundException($"Model version {version} was not found.");
+        var profile =
+            policy.Reference is null && record.Lineage.Bundle?.Reference is { } bundled
+                ? await BuildBundledAsync(record, bundled, policy, cancellationToken)
+                : ProfileBuilder.Build(
+                    record,
+                    isRevoked
+                        ? null
+                        : await FindAsync(
+                            policy.Reference ?? record.Lineage.Dataset,
+                            cancellationToken
+                        ),
+                    policy
+                );
+        if (_profiles.Count >= MaxRemembered)
+            _profiles.Clear();
+        _profiles[key] = profile;
+        return profile;
+    }
+
+    /// <summary>Forgets the profiles, because an erasure may have changed their reference datasets.</summary>
+    public void Clear() => _profiles.Clear();
+
+    private async Task<VersionProfile> BuildBundledAsync(
+        ModelVersionSnapshot version,
+        ArtifactId file,
+        WatchPolicy policy,
+        CancellationToken cancellationToken
+    )
+    {
+        var reference = await BundledReference.ReadAsync(artifacts, file, cancellationToken);
+        var profile = ProfileBuilder.Build(version, reference.Drift, policy);
+        return profile with
+        {
+            Distance = profile.Distance is { } distance ? distance with { Bundled = file } : null,
+            Descriptors = [.. profile.Descriptors.Select(plan => plan with { Bundled = file })],
+        };
+    }
+
+    private async Task<DatasetManifest?> FindAsync(
+        DatasetVersionId? reference,
+        CancellationToken cancellationToken
+    ) =>
+        // A private dataset is no reference either.
+        reference is { } id
+        && await grains
+            .GetGrain<IDatasetGrain>(id.Name)
+            .DescribeVersionAsync(id.Version, cancellationToken)
+            is { Policy: null } manifest
+            ? manifest
+            : null;
+}

@@ -1,0 +1,254 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Orleans.Serialization.Invocation;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Security;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Projects;
+
+namespace OrleansMl.Services.Security;
+
+/// <summary>
+/// Judges every call of a grain or system target on this silo. One that shows a silo's proof passes. Any other is a client's,
+/// whatever sender it names, because a client's messages name their sender themselves: it needs a token that permits the
+/// method. What declares nothing is closed.
+/// </summary>
+internal sealed partial class GrainCallGuard(
+    ClusterKeyRing keys,
+    ClusterTokens tokens,
+    AccessPolicy policy,
+    ModelScopeGuard scope,
+    IAuditLog audit,
+    IOptions<ClusterOptions> cluster,
+    ILogger<GrainCallGuard> logger
+) : IIncomingGrainCallFilter
+{
+    // Without the cluster's manifest (addresses of silos, names of grain types) no client of Orleans can connect.
+    private const string Manifest = "Orleans.Runtime.IClusterManifestSystemTarget";
+    private const string Cancellation = "Orleans.Runtime.IGrainCallCancellationExtension";
+    private const string CancellationSources = "Orleans.Runtime.ICancellationSourcesExtension";
+
+    private readonly ConcurrentDictionary<MethodInfo, GrainMethodRule> _rules = new();
+
+    public Task Invoke(IIncomingGrainCallContext context)
+    {
+        if (keys.IsProof(RequestContext.Get(GrainCallHeaders.Proof)))
+            return context.Invoke();
+        // A tick of the grain's own timer: an object of this process, which no message can bring.
+        if (ReferenceEquals(context.Request.GetTarget(), context.Request))
+            return context.Invoke();
+        return CheckAsync(context);
+    }
+
+    private async Task CheckAsync(IIncomingGrainCallContext context)
+    {
+        try
+        {
+            await JudgeAsync(context);
+        }
+        catch (AccessRefusedException refusal)
+        {
+            GrainTelemetry.GrainCallsRefused.Add(1);
+            LogRefused(
+                context.InterfaceName,
+                context.MethodName,
+                context.SourceId?.ToString(),
+                refusal.Message
+            );
+            throw;
+        }
+    }
+
+    private async Task JudgeAsync(IIncomingGrainCallContext context)
+    {
+        var target = context.Request.GetInterfaceType();
+        if (target.FullName == Manifest)
+        {
+            await context.Invoke();
+            return;
+        }
+        var token = Verify(context);
+        var name = token.Claims.Subject;
+        // The grain's own calls need none.
+        RequestContext.Remove(GrainCallHeaders.Token);
+        if (IsUpkeep(target, context.Request))
+        {
+            await context.Invoke();
+            return;
+        }
+        var asked = Asked(target, context.Request);
+        var (rule, access) = asked?.GetMethod() is { } method
+            ? _rules.GetOrAdd(method, GrainMethodRule.Of)
+            : GrainMethodRule.Closed;
+        var refusal = Denial(token.Grant, rule, asked, context.TargetId);
+        if (refusal is null && !token.Grant.Models.All)
+            refusal = await scope.DenialAsync(
+                token.Grant,
+                rule,
+                $"{context.TargetId.Key}",
+                CancellationToken.None
+            );
+
+        var mayRunCode = token.Grant.Anywhere.HasFlag(Permission.RunCode);
+        CurrentOwner.Set(
+            mayRunCode ? TaskOwner.Of(token.Grant, token.Claims.ApiKey).ToJson() : null
+        );
+        Initiators.Set(token.Grant);
+
+        var notes = ChangeNotes.Begin(token.Grant, rule, policy);
+        if (access.Action is not { } action)
+        {
+            if (refusal is not null)
+                throw new AccessRefusedException(refusal);
+            await context.Invoke();
+            return;
+        }
+        await RecordAsync(
+            context,
+            new AuditEntry(
+                name,
+                action,
+                $"{access.Kind}/{context.TargetId.Key}",
+                AuditOutcome.Asked,
+                NameOf(asked),
+                context.SourceId?.ToString() ?? "",
+                Guid.NewGuid().ToString("N")
+            ),
+            notes,
+            refusal
+        );
+    }
+
+    private VerifiedToken Verify(IIncomingGrainCallContext context)
+    {
+        if (RequestContext.Get(GrainCallHeaders.Token) is not string text)
+            throw new AccessRefusedException(
+                $"Calls to {context.InterfaceName}.{context.MethodName} from outside the silos require a token. Request one with POST /api/v1/cluster-tokens, and pass it to the client with UseOrleansMlToken(…)."
+            );
+        return tokens.Verify(text, cluster.Value.ClusterId);
+    }
+
+    // To go on with an enumeration or to end a call takes its id, which its caller alone knows; what began it was judged.
+    private static bool IsUpkeep(Type target, IInvokable request) =>
+        target.FullName is Cancellation or CancellationSources
+        || (
+            target == typeof(IAsyncEnumerableGrainExtension)
+            // GetMethodName() would return "MoveNext<T>".
+            && request.GetMethod().Name
+                is nameof(IAsyncEnumerableGrainExtension.MoveNext)
+                    or nameof(IAsyncEnumerableGrainExtension.DisposeAsync)
+        );
+
+    // An enumeration begins by a call that carries the call it is about.
+    private static IInvokable? Asked(Type target, IInvokable request)
+    {
+        if (target != typeof(IAsyncEnumerableGrainExtension))
+            return request;
+        for (var i = 0; i < request.GetArgumentCount(); i++)
+        {
+            if (request.GetArgument(i) is IInvokable inner)
+                return inner;
+        }
+        return null;
+    }
+
+    private string? Denial(AccessGrant caller, AccessRule rule, IInvokable? request, GrainId target)
+    {
+        if (rule.Any == Permission.None)
+            return $"{NameOf(request)} is not available to clients: use the gateway's HTTP or gRPC API.";
+
+        return policy.Denial(caller, rule, target.Key.ToString()) is { } denial
+            ? $"{NameOf(request)} was denied: {denial}"
+            : null;
+    }
+
+    private static string NameOf(IInvokable? request) =>
+        request is null ? "This call" : $"{request.GetInterfaceName()}.{request.GetMethodName()}";
+
+    private async Task RecordAsync(
+        IIncomingGrainCallContext context,
+        AuditEntry entry,
+        ChangeNotes notes,
+        string? refusal
+    )
+    {
+        if (refusal is not null)
+        {
+            await FinishAsync(entry, AuditOutcome.Refused, refusal);
+            throw new AccessRefusedException(refusal);
+        }
+        await audit.RecordAsync(entry, CancellationToken.None);
+        try
+        {
+            await context.Invoke();
+        }
+        catch (Exception error)
+        {
+            var isRefusal =
+                error
+                is InvalidInputException
+                    or NotFoundException
+                    or ConflictException
+                    or AccessRefusedException;
+            await FinishAsync(
+                entry,
+                isRefusal ? AuditOutcome.Refused : AuditOutcome.Failed,
+                $"{error.GetType().Name}: {error.Message}"
+            );
+            throw;
+        }
+        await FinishAsync(
+            entry,
+            AuditOutcome.Done,
+            notes.Text.Length > 0 ? notes.Text : entry.Detail
+        );
+    }
+
+    private async Task FinishAsync(AuditEntry entry, AuditOutcome outcome, string detail)
+    {
+        try
+        {
+            await audit.RecordAsync(
+                entry with
+                {
+                    Outcome = outcome,
+                    Detail = detail,
+                },
+                CancellationToken.None
+            );
+        }
+        catch (Exception error)
+        {
+            // The change stands, or was refused: the log keeps "asked".
+            LogUnfinished(entry.Action, entry.Subject, outcome, error);
+        }
+    }
+
+    // At a level that strangers can't fill a log by; the metric says that it happens.
+    [LoggerMessage(
+        LogLevel.Debug,
+        "A call of {Interface}.{Method} (claimed sender: {Source}) was rejected: {Reason}"
+    )]
+    private partial void LogRefused(
+        string @interface,
+        string method,
+        string? source,
+        string reason
+    );
+
+    [LoggerMessage(
+        LogLevel.Error,
+        "The audit log could not record the outcome of a client's call: {Action} on {Subject} was {Outcome}."
+    )]
+    private partial void LogUnfinished(
+        string action,
+        string subject,
+        AuditOutcome outcome,
+        Exception error
+    );
+}

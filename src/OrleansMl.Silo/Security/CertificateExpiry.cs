@@ -1,0 +1,32 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using OrleansMl.Contracts.Trust.Tls;
+using OrleansMl.Silo.Operations;
+
+namespace OrleansMl.Silo.Security;
+
+/// <summary>Tells Prometheus when this silo's certificates end, as their files have them now.</summary>
+internal static class CertificateExpiry
+{
+    private static readonly ConcurrentDictionary<string, CertificateSource> Sources = new();
+    private static readonly Meter Meter = new(SiloTelemetry.Name);
+
+    static CertificateExpiry() =>
+        Meter.CreateObservableGauge(
+            "oml.certificate.expiry",
+            Read,
+            "s",
+            "Expiry time of each of the silo's certificates (http or cluster), in seconds since 1970"
+        );
+
+    /// <summary>Adds a certificate.</summary>
+    /// <param name="use">What it is for.</param>
+    /// <param name="source">Its files.</param>
+    public static void Watch(string use, CertificateSource source) => Sources[use] = source;
+
+    private static IEnumerable<Measurement<double>> Read() =>
+        Sources.Select(one => new Measurement<double>(
+            new DateTimeOffset(one.Value.Current.TargetCertificate.NotAfter).ToUnixTimeSeconds(),
+            new KeyValuePair<string, object?>("use", one.Key)
+        ));
+}

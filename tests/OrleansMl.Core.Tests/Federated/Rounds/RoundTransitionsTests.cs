@@ -1,0 +1,50 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds;
+
+namespace OrleansMl.Core.Tests.Federated.Rounds;
+
+public sealed class RoundTransitionsTests
+{
+    [Fact]
+    public void A_round_goes_one_way_and_may_fail_until_it_is_over()
+    {
+        RoundPhase[] way =
+        [
+            RoundPhase.Open,
+            RoundPhase.Sealing,
+            RoundPhase.Combining,
+            RoundPhase.Registering,
+            RoundPhase.Done,
+        ];
+
+        foreach (var from in Enum.GetValues<RoundPhase>())
+        foreach (var to in Enum.GetValues<RoundPhase>())
+        {
+            var next =
+                Array.IndexOf(way, to) == Array.IndexOf(way, from) + 1 && from != RoundPhase.Failed;
+            var unregistered = (from, to) == (RoundPhase.Combining, RoundPhase.Done);
+            var fails =
+                to == RoundPhase.Failed && from is not (RoundPhase.Done or RoundPhase.Failed);
+            Assert.Equal(next || unregistered || fails, RoundTransitions.MayFollow(from, to));
+        }
+    }
+
+    [Fact]
+    public void A_job_that_ended_stays_as_it_is_unless_one_that_did_not_succeed_is_resumed()
+    {
+        foreach (var from in Enum.GetValues<FederatedJobPhase>())
+        foreach (var to in Enum.GetValues<FederatedJobPhase>())
+            if (RoundTransitions.IsEnded(from))
+                Assert.Equal(
+                    from != FederatedJobPhase.Succeeded && to == FederatedJobPhase.Preparing,
+                    RoundTransitions.MayFollow(from, to)
+                );
+
+        Assert.True(
+            RoundTransitions.MayFollow(FederatedJobPhase.Paused, FederatedJobPhase.Running)
+        );
+        Assert.False(
+            RoundTransitions.MayFollow(FederatedJobPhase.Preparing, FederatedJobPhase.Succeeded)
+        );
+    }
+}

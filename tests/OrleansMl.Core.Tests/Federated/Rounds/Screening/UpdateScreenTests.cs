@@ -1,0 +1,94 @@
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Federated.Rounds;
+using OrleansMl.Core.Federated.Rounds.FixedPoint;
+using OrleansMl.Core.Federated.Rounds.Screening;
+
+namespace OrleansMl.Core.Tests.Federated.Rounds.Screening;
+
+public sealed class UpdateScreenTests
+{
+    private static readonly UpdateFacts Facts = new() { Examples = 10, Steps = 3 };
+
+    [Fact]
+    public void Without_limits_any_finite_update_counts_as_it_is()
+    {
+        var verdict = new UpdateScreen(new ScreeningSpec()).Judge(
+            Facts,
+            Norm(1e30),
+            cosine: -1,
+            medianNorm: 1,
+            lossRatio: 1e9
+        );
+
+        Assert.Null(verdict.Refusal);
+        Assert.Equal(1, verdict.Factor);
+    }
+
+    [Fact]
+    public void A_longer_update_is_scaled_to_the_limit_or_refused()
+    {
+        var spec = new ScreeningSpec { MaxNorm = 2 };
+        var refusing = new UpdateScreen(spec with { Clip = OversizedUpdate.Refuse });
+
+        Assert.Equal(1, new UpdateScreen(spec).Judge(Facts, Norm(2)).Factor);
+        Assert.Equal(0.25, new UpdateScreen(spec).Judge(Facts, Norm(8)).Factor);
+        Assert.Null(refusing.Judge(Facts, Norm(2)).Refusal);
+        Assert.Equal(UpdateRefusals.Norm, refusing.Judge(Facts, Norm(8)).Refusal);
+    }
+
+    [Fact]
+    public void Each_limit_refuses_what_is_past_it_alone()
+    {
+        var screen = new UpdateScreen(
+            new ScreeningSpec
+            {
+                OutlierFactor = 3,
+                MinCosine = 0.1,
+                MaxLossRatio = 1.5,
+            }
+        );
+
+        Assert.Null(screen.Judge(Facts, Norm(3), 0.1, 1, 1.5).Refusal);
+        Assert.Null(screen.Judge(Facts, Norm(3)).Refusal);
+        Assert.Equal(UpdateRefusals.Norm, screen.Judge(Facts, Norm(3.01), 0.1, 1, 1.5).Refusal);
+        Assert.Equal(UpdateRefusals.Cosine, screen.Judge(Facts, Norm(3), 0.09, 1, 1.5).Refusal);
+        Assert.Equal(UpdateRefusals.Loss, screen.Judge(Facts, Norm(3), 0.1, 1, 1.51).Refusal);
+        Assert.Equal(UpdateRefusals.Loss, screen.Judge(Facts, Norm(3), 0.1, 1, double.NaN).Refusal);
+    }
+
+    [Fact]
+    public void Impossible_updates_and_facts_are_refused()
+    {
+        var screen = new UpdateScreen(new ScreeningSpec());
+
+        Assert.Equal(
+            UpdateRefusals.NotFinite,
+            screen.Judge(Facts, new VectorStatistics(false, 0, 0)).Refusal
+        );
+        UpdateFacts[] impossible =
+        [
+            Facts with
+            {
+                Examples = 0,
+            },
+            Facts with
+            {
+                Steps = -1,
+            },
+            Facts with
+            {
+                Loss = double.PositiveInfinity,
+            },
+            Facts with
+            {
+                Metrics = new Dictionary<string, double> { ["accuracy"] = double.NaN },
+            },
+        ];
+        Assert.All(
+            impossible,
+            facts => Assert.Equal(UpdateRefusals.Facts, screen.Judge(facts, Norm(1)).Refusal)
+        );
+    }
+
+    private static VectorStatistics Norm(double norm) => new(true, (float)norm, norm * norm);
+}

@@ -1,0 +1,216 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Tests.Training.Architectures;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.WarmStart;
+
+namespace OrleansMl.Core.Tests.Training.WarmStart;
+
+public sealed class StartRulesTests
+{
+    private const string First = """
+        model: fashion
+        dataset: fashion
+        input_features: [{ name: image, type: image, encoder: { type: mlp, hidden: [32] } }]
+        output_features: [{ name: label, type: category }]
+        """;
+
+    [Theory]
+    [InlineData("rows: new", "'rows: new' requires an earlier model version")]
+    [InlineData("distillation: 1", "distillation requires a teacher model")]
+    [InlineData("start_from: fashion@1\nreplay: 5", "this setting keeps a model from forgetting")]
+    [InlineData(
+        "start_from: fashion@1\nrows: new",
+        "has no new rows since fashion@1 was trained on"
+    )]
+    [InlineData(
+        "start_from: { model: fashion@1, rates: { trunc: 0 } }",
+        "the network has no trainable part 'trunc'; did you mean 'trunk'?"
+    )]
+    [InlineData(
+        "start_from: { model: fashion@1, rates: { trunk: 0, heads: 0 } }",
+        "every part of the network is frozen"
+    )]
+    [InlineData(
+        "start_from: fashion@1\ntrainer: { optimizer: { type: newton } }",
+        "converges to the same weights from any starting point"
+    )]
+    [InlineData("workers: 1000", "expected an integer from 1 to 256")]
+    [InlineData(
+        "online: { topic: clicks }\nworkers: 2",
+        "this setting does not apply to online training"
+    )]
+    public void What_cannot_be_is_said_with_its_key(string keys, string message)
+    {
+        var error = Assert.Throws<InvalidInputException>(() => Plan($"{First}\n{keys}"));
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_network_of_which_nothing_fits_is_refused()
+    {
+        var error = Assert.Throws<InvalidInputException>(() =>
+            Plan($"{First.Replace("[32]", "[16]")}\nstart_from: fashion@1")
+        );
+        Assert.Contains(
+            "That version reads the columns 'image'",
+            error.Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void Trees_go_on_from_trees_with_the_inputs_and_classes_that_they_know()
+    {
+        const string Trees = """
+            model: m
+            dataset: customers
+            input_features: [{ name: age, type: number }, { name: city, type: category }]
+            output_features: [{ name: segment, type: category }]
+            model_type: trees
+            """;
+        var customers = Manifests.Of(
+            "customers",
+            Manifests.Number("age"),
+            Manifests.Values("city", ColumnKind.Text, ("Bern", 600), ("Rom", 400)),
+            Manifests.Values("segment", ColumnKind.Text, ("gold", 300), ("none", 700))
+        );
+        var start = new ModelStart("m@1", TrainingPlanner.Plan(Trees, customers).Model, null);
+        Refuse("", "m@1 is a boosted tree model; set 'model_type: trees'", "model_type: trees");
+        Refuse(
+            "",
+            "the trees of m@1 also need the columns 'city'",
+            ", { name: city, type: category }"
+        );
+        Refuse(
+            "trees: { monotone_constraints: { age: 1 } }",
+            "trained without this monotone constraint on 'age'"
+        );
+        Refuse("distillation: 1", "applies only to a neural network's weights");
+
+        void Refuse(string more, string message, string without = "\n\n")
+        {
+            var yaml =
+                $"{Trees.Replace(without, "", StringComparison.Ordinal)}\nstart_from: m@1\n{more}";
+            var error = Assert.Throws<InvalidInputException>(() =>
+                TrainingPlanner.Plan(yaml, customers, start: start)
+            );
+            Assert.Contains(message, error.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void Trees_inherit_omitted_settings_unless_the_previous_release_may_resume_the_run()
+    {
+        const string Trees = """
+            model: m
+            dataset: d
+            input_features: [{ name: age, type: number }]
+            output_features: [{ name: y, type: number }]
+            model_type: trees
+            """;
+        var dataset = Manifests.Of("d", Manifests.Number("age"), Manifests.Number("y"));
+        var tuned = TrainingPlanner.Plan(
+            $"{Trees}\ntrees: {{ num_iterations: 900, num_leaves: 4, lambda_l1: 1e-7, lambda_l2: 10, monotone_constraints: {{ age: 1 }} }}",
+            dataset
+        );
+        var start = new ModelStart("m@1", tuned.Model, null);
+        var config = TrainingConfigParser.Parse(
+            $"{Trees}\nstart_from: m@1\ntrees: {{ num_leaves: 31 }}"
+        );
+
+        var plan = TrainingPlanner.Plan(
+            config,
+            dataset,
+            start: start with
+            {
+                KeepsInputTypes = true,
+            }
+        );
+
+        var expected = tuned.Model.Trees! with { NumIterations = 100, NumLeaves = 31 };
+        Assert.Equivalent(expected, plan.Model.Trees);
+        Assert.Equivalent(
+            expected,
+            TrainingConfigParser.Parse(CompletedConfiguration.Write(config, plan)).Trees
+        );
+        Assert.Contains("trees.lambda_l2 = 10", plan.Notes[^1], StringComparison.Ordinal);
+        Assert.Equal(0, TrainingPlanner.Plan(config, dataset, start: start).Model.Trees!.LambdaL2);
+    }
+
+    [Fact]
+    public void What_is_left_open_is_as_it_was_in_the_version_and_the_check_shows_the_rest()
+    {
+        const string Yaml = """
+            model: fashion
+            dataset: fashion
+            start_from: fashion@1
+            input_features: all
+            output_features: [{ name: label, type: category }]
+            """;
+        var config = TrainingConfigParser.Parse(Yaml);
+        var plan = Plan(Yaml);
+        Assert.Equal(32, plan.Model.Inputs[0].Width);
+        Assert.Equal(["Warm start from fashion@1: all inputs and outputs match."], plan.Notes);
+        Assert.Contains(
+            "epochs: 10",
+            TrainingCheck.Of(config, Manifests.Fashion(), plan).Configuration,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void Fine_tuning_on_another_dataset_says_that_forgetting_is_not_measured()
+    {
+        var earlier = TrainingPlanner.Plan(First, Manifests.Fashion()).Model;
+        var start = new ModelStart("fashion@1", earlier, new DatasetVersionId("last-year", 1));
+
+        var plan = TrainingPlanner.Plan(
+            $"{First}\nstart_from: fashion@1",
+            Manifests.Fashion(),
+            start: start
+        );
+
+        Assert.Matches("not measure forgetting.*last-year@1", string.Join('\n', plan.Notes));
+    }
+
+    [Theory]
+    [InlineData("optional", "unfreeze_after", "hash_buckets", "quantile")]
+    [InlineData("if_there", "thaw_after", "places", "share")]
+    public void Standard_and_earlier_spellings_mean_the_same(
+        string optional,
+        string unfreeze,
+        string buckets,
+        string quantile
+    )
+    {
+        var yaml = $$"""
+            model: m
+            dataset: d
+            start_from: { model: m, {{optional}}: true, {{unfreeze}}: 3 }
+            input_features: [{ name: note, type: text, preprocessing: { {{buckets}}: 64 } }]
+            output_features: [{ name: y, type: number, loss: { type: quantile, {{quantile}}: 0.9 } }]
+            """;
+
+        var config = TrainingConfigParser.Parse(yaml);
+
+        Assert.Equal((true, 3), (config.StartFrom!.IfThere, config.StartFrom.ThawAfter));
+        Assert.Equal(64, ((TextPreprocessing)config.Inputs[0].Preprocessing).Places);
+        Assert.Equal(0.9, config.Outputs[0].Loss.Share);
+        // Runs store and hash this text.
+        Assert.Equal(yaml, config.Source);
+    }
+
+    private static TrainingPlan Plan(string yaml) =>
+        TrainingPlanner.Plan(
+            yaml,
+            Manifests.Fashion(),
+            start: new ModelStart(
+                "fashion@1",
+                TrainingPlanner.Plan(First, Manifests.Fashion()).Model,
+                new DatasetVersionId("fashion", Manifests.Fashion().Id.Version)
+            )
+        );
+}

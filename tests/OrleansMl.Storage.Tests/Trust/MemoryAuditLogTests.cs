@@ -1,6 +1,0 @@
-using OrleansMl.Storage.Tests.Operations;
-
-namespace OrleansMl.Storage.Tests.Trust;
-
-public sealed class MemoryAuditLogTests(PostgresServer postgres)
-    : AuditLogContract(provider: null, postgres);

@@ -1,7 +1,0 @@
-using OrleansMl.Storage.Operations;
-using OrleansMl.Storage.Tests.Operations;
-
-namespace OrleansMl.Storage.Tests.Trust;
-
-public sealed class PostgreSqlAuditLogTests(PostgresServer postgres)
-    : AuditTableContract(DatabaseProvider.PostgreSql, postgres);
