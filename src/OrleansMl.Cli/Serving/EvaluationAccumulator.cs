@@ -1,7 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring.Quality;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Configuration.Features;

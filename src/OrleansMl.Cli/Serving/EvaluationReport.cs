@@ -2,7 +2,7 @@ using OrleansMl.Cli.Training;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Metrics;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Flows;
-using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Comparisons;
 
 namespace OrleansMl.Cli.Work;
 

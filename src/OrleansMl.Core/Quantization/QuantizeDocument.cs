@@ -1,7 +1,7 @@
 using OrleansMl.Contracts.Documents;
 using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Documents;
-using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Security;
 
 namespace OrleansMl.Core.Quantization;

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.ModelImport;
 using OrleansMl.Core.Tensors;
 

@@ -7,8 +7,8 @@ using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Datasets;
-using OrleansMl.Services.Evaluation;
 
 namespace OrleansMl.Grains.Work;
 

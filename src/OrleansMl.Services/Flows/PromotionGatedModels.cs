@@ -5,7 +5,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Flows;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Configuration;
-using OrleansMl.Services.Evaluation;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Search;
 
 namespace OrleansMl.Services.Flows;

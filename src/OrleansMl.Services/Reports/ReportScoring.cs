@@ -1,8 +1,8 @@
 using System.Numerics;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Rows;
 using OrleansMl.Core.Serving;

@@ -1,13 +1,13 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Evaluation;
 using OrleansMl.Core.Models;
 using OrleansMl.Core.Reports;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
-using OrleansMl.Services.Evaluation;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Services.Reports;

@@ -203,12 +203,20 @@ public sealed class SimulateCommandTests : IDisposable
     public async Task An_interrupted_simulation_cancels_its_job()
     {
         await using var federation = await FakeFederation.StartAsync();
-        federation.Gateway.On("POST", "/fl/v1/check-in", async (context, _) =>
-{
-await _interrupt.CancelAsync();
-// An empty response could reach a device before the interrupt does, and fail the simulation.
-await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
-});
+        federation.Gateway.On(
+            "POST",
+            "/fl/v1/check-in",
+            async (context, _) =>
+            {
+                await _interrupt.CancelAsync();
+                // An empty response could reach a device before the interrupt does, and fail the simulation.
+                await Task.Delay(
+                    Timeout.InfiniteTimeSpan,
+                    TimeProvider.System,
+                    context.RequestAborted
+                );
+            }
+        );
 
         var run = await RunAsync(federation, "seed: 4");
 

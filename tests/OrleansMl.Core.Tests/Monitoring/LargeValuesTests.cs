@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Serving.Watching;
-using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Monitoring;
 using OrleansMl.Core.Monitoring.Quality;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Evaluation;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;

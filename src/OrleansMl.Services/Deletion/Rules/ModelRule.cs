@@ -8,8 +8,8 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Core.Quantization;
 using OrleansMl.Core.Registry;
 using OrleansMl.Core.Reports;
+using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Deletion.Planning;
-using OrleansMl.Services.Evaluation;
 using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Serving.Routing;
 

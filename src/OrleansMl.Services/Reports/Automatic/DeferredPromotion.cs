@@ -1,7 +1,7 @@
 using System.Text.Json;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Services.Evaluation;
+using OrleansMl.Services.Comparisons;
 
 namespace OrleansMl.Services.Reports.Automatic;
 

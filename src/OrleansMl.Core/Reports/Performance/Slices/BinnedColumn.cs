@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Evaluation;
 
 namespace OrleansMl.Core.Reports.Performance.Slices;
 

@@ -1,0 +1,215 @@
+using System.Globalization;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>One thing that a version predicts, and the column that says what is true of it.</summary>
+/// <param name="Name">The output.</param>
+/// <param name="Truth">The column.</param>
+/// <param name="Share">Of a quantile, the share of the values that are to lie below it; else null.</param>
+/// <param name="Signature">The version's, as if it gave nothing else.</param>
+internal sealed record ComparedOutput(
+    string Name,
+    DatasetColumn Truth,
+    double? Share,
+    ModelSignature Signature
+)
+{
+    /// <summary>The positive class of two; null: true, 1, or the last label.</summary>
+    public string? PositiveClass { get; init; }
+
+    /// <summary>The constant prediction of the version's baseline; null when it stores none.</summary>
+    private PredictedValue? Baseline { get; init; }
+
+    /// <summary>What a version predicts of a data set's columns; nothing where no output is named as one of them.</summary>
+    /// <exception cref="InvalidInputException">It predicts what can't be judged.</exception>
+    public static IReadOnlyList<ComparedOutput> Of(
+        ModelVersionSnapshot version,
+        IReadOnlyList<DatasetColumn> schema
+    )
+    {
+        var signature = TrainedColumns.SignatureOf(version);
+        IReadOnlyList<OutputFeatureConfig> asked =
+            version.Lineage.Config is { } yaml
+            && TrainingConfigParser.TryParse(yaml, out var config, out _)
+                ? config.Outputs
+                : [];
+        if (asked.FirstOrDefault(output => output.Type is FeatureType.Tags) is { } tags)
+            throw new InvalidInputException(
+                $"{version.Id} has the multi-label output '{tags.Name}', which cannot be compared row by row. To promote this version without a comparison, set 'if: any' in the flow's promotion step. The promotion step's condition can still check the training metrics."
+            );
+
+        // A fine-tuned graph's original output may have the name of an unrelated column.
+        var named = signature
+            .Outputs.Where(output => !output.Auxiliary)
+            .Select(output =>
+                (
+                    Output: output,
+                    Truth: schema.FirstOrDefault(column =>
+                        column.Name == (output.Column ?? output.Name)
+                    )
+                )
+            )
+            .Where(pair => pair.Truth is not null)
+            .ToList();
+        return
+        [
+            .. named.Select(pair =>
+                new ComparedOutput(
+                    pair.Output.Name,
+                    pair.Truth!,
+                    asked.FirstOrDefault(output => output.Name == pair.Output.Name)?.Loss
+                        is { Kind: LossKind.Quantile } loss
+                        ? loss.Share
+                        : null,
+                    named.Count > 1 || asked.Count > 1 ? Alone(signature, pair.Output) : signature
+                )
+                {
+                    PositiveClass = PositiveClasses.FindRecorded(version, pair.Output.Name),
+                }.WithBaseline(TrainedOutputs.Find(version, pair.Output.Name))
+            ),
+        ];
+    }
+
+    /// <summary>Returns the positive class that the labels in a dataset imply; null unless the output has two known classes.</summary>
+    public string? InferPositiveClass(DatasetManifest dataset) =>
+        Signature.ClassLabels is [_, _] classes
+            ? classes[
+                PositiveClasses.Choose(
+                    classes,
+                    PositiveClasses.Count(classes, Signature, dataset, Truth.Name)
+                )
+            ]
+            : null;
+
+    /// <summary>Whether both predict the same thing.</summary>
+    public bool IsLike(ComparedOutput other) =>
+        Truth.Name == other.Truth.Name && Share == other.Share;
+
+    /// <summary>This output's part of the answers to some rows.</summary>
+    public IReadOnlyList<PredictedValue> Read(IReadOnlyList<InferenceTensor> outputs) =>
+        PredictedValues.Read(
+            Signature,
+            [.. outputs.Where(output => Signature.Outputs.Any(own => own.Name == output.Name))]
+        );
+
+    /// <summary>An answer beside the truth; null where the row doesn't tell it, or the answer is no finite number.</summary>
+    public ScoredPrediction? Judge(PredictedValue answer, ColumnBatch truths, int row)
+    {
+        if (answer.Label is not null)
+        {
+            var label =
+                CategoryText.Of(Truth, truths, row)
+                ?? NumberOf(truths, row)?.ToString(CultureInfo.InvariantCulture);
+            return label is null ? null : JudgeClass(answer, Spell(label, answer));
+        }
+
+        var truth = NumberOf(truths, row);
+        if (QualityCounters.Of(answer, null, truth) is not { } tally)
+            return null;
+        var above = truth - answer.Number;
+        return new ScoredPrediction(tally, above * (above > 0 ? Share : Share - 1))
+        {
+            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, null, truth),
+        };
+    }
+
+    /// <summary>Reads a row's number or time; null when it is missing.</summary>
+    public static double? NumberOf(ColumnBatch values, int row)
+    {
+        if (values.Numbers is { } numbers)
+            return double.IsNaN(numbers[row]) ? null : numbers[row];
+        return values.Missing?[row] == true ? null : values.Integers?[row];
+    }
+
+    private ScoredPrediction JudgeClass(PredictedValue answer, string truth) =>
+        new(QualityCounters.Of(answer, truth, null)!)
+        {
+            Baseline = Baseline is null ? null : QualityCounters.Of(Baseline, truth, null),
+            UnknownLabel = IsUnknown(truth, answer) ? truth : null,
+            Outcome = ClassOutcome.Of(
+                answer,
+                truth,
+                PositiveClass is null ? null : ClassSpelling.Match(answer, PositiveClass)
+            ),
+        };
+
+    /// <summary>Checks whether a label is none of the model's classes; false if the classes are not known.</summary>
+    private bool IsUnknown(string label, PredictedValue answer) =>
+        answer.Probabilities is { Count: < PredictedValue.MaxClasses } probabilities
+            ? !probabilities.ContainsKey(label)
+            : Signature.ClassLabels.Contains(answer.Label!)
+                && !Signature.ClassLabels.Contains(label);
+
+    private ComparedOutput WithBaseline(OutputSummary? trained)
+    {
+        if (OutputBaseline.Of(trained) is not { } baseline)
+            return this;
+        if (trained!.Classes.Count == 0)
+            return this with { Baseline = new PredictedValue { Number = baseline.Mean } };
+
+        var frequencies = trained
+            .Classes.Index()
+            .ToDictionary(c => c.Item, c => baseline.ShareOf(c.Index));
+        return this with
+        {
+            Baseline = new PredictedValue
+            {
+                Label = trained.Classes[baseline.MostFrequent],
+                Confidence = baseline.ShareOf(baseline.MostFrequent),
+                Probabilities = frequencies,
+                Squares = frequencies.Values.Sum(frequency => frequency * frequency),
+            },
+        };
+    }
+
+    private static ModelSignature Alone(ModelSignature signature, TensorSignature output)
+    {
+        var found = ModelOutputs.Find(signature, output.Name);
+        // The signature lists the classes of one category only, and the probabilities of the others cannot be named.
+        var hasClasses = found is { Kind: OutputKind.Category, Classes.Count: > 0 };
+        var keepsProbabilities =
+            found is { IsLabeled: true }
+            && found.Name == output.Name
+            && (hasClasses || found.Kind is OutputKind.Binary);
+        return signature with
+        {
+            Outputs = keepsProbabilities ? [output, found!.Probabilities!] : [output],
+            ClassLabels = hasClasses ? found!.Classes : [],
+            Task = output.Datatype.StartsWith("FP", StringComparison.Ordinal)
+                ? "regression"
+                : "classification",
+        };
+    }
+
+    /// <summary>Returns a true label as the model spells it: the classes may have been renamed at import, or be other words for true and false.</summary>
+    private string Spell(string label, PredictedValue answer)
+    {
+        if (Signature.ClassLabels.Contains(label))
+            return label;
+        if (
+            Truth.Kind is ColumnKind.Boolean
+            && answer is { Probabilities: null, Label: { } predicted }
+            && BooleanText.Read(predicted) is { } value
+            && label == CategoryText.Of(Truth, value)
+        )
+            return predicted;
+
+        var renamed = Signature.LabelOf(label);
+        return ClassSpelling.Match(
+            answer,
+            ClassSpelling.Find(Signature.ClassLabels, renamed) ?? renamed
+        );
+    }
+}

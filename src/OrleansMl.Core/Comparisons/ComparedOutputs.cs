@@ -1,0 +1,91 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>Finds what of two versions' answers can be laid side by side.</summary>
+internal static class ComparedOutputs
+{
+    /// <summary>For each of one or two versions, the outputs that both have, in the same order.</summary>
+    /// <exception cref="InvalidInputException">There are none.</exception>
+    public static IReadOnlyList<ComparedOutput>[] Pair(
+        IReadOnlyList<ModelVersionSnapshot> models,
+        DatasetManifest dataset
+    )
+    {
+        var found = models.Select(model => ComparedOutput.Of(model, dataset.Schema)).ToArray();
+        for (var i = 0; i < found.Length; i++)
+        {
+            if (found[i].Count > 0)
+                continue;
+            // Other tools call an output 'label' whatever it is: such a model predicts what the one beside it does.
+            found[i] =
+                models[i].Lineage.Config is null && found[^(i + 1)] is [var only]
+                    ?
+                    [
+                        only with
+                        {
+                            Signature = models[i].Signature,
+                            PositiveClass = models[i].Signature.PositiveClass,
+                        },
+                    ]
+                    : throw new InvalidInputException(
+                        $"Dataset {dataset.Id} has no ground truth column for model {models[i].Id}. The dataset needs a column with the true values of {string.Join(", ", models[i].Signature.Outputs.Select(output => $"'{output.Column ?? output.Name}'"))}.{(models[i].Lineage.Config is null ? " To name that column, import the model with --target COLUMN." : "")}"
+                    );
+        }
+        if (found is not [var own, var others])
+            return
+            [
+                [
+                    .. found[0]
+                        .Select(output =>
+                            output with
+                            {
+                                PositiveClass =
+                                    output.PositiveClass ?? output.InferPositiveClass(dataset),
+                            }
+                        ),
+                ],
+            ];
+
+        // Both versions must be scored on the same class.
+        List<ComparedOutput> shared =
+        [
+            .. own.Where(output => others.Any(output.IsLike))
+                .Select(output =>
+                    output with
+                    {
+                        PositiveClass =
+                            output.PositiveClass
+                            ?? others.First(output.IsLike).PositiveClass
+                            ?? output.InferPositiveClass(dataset),
+                    }
+                ),
+        ];
+        return shared.Count > 0
+            ?
+            [
+                shared,
+                [
+                    .. shared.Select(output =>
+                        others.First(output.IsLike) with
+                        {
+                            PositiveClass = output.PositiveClass,
+                        }
+                    ),
+                ],
+            ]
+            : throw new InvalidInputException(
+                $"Cannot compare the models: {models[0].Id} predicts {Describe(own)}, but {models[1].Id} predicts {Describe(others)}. The models must have at least one target in common."
+            );
+    }
+
+    private static string Describe(IEnumerable<ComparedOutput> outputs) =>
+        string.Join(
+            ", ",
+            outputs.Select(output =>
+                $"{(output.Share is { } share ? $"the quantile {share} of " : "")}'{output.Truth.Name}'"
+            )
+        );
+}

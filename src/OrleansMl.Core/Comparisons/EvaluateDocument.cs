@@ -1,0 +1,63 @@
+using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Security;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>The ask to score a model, beside another one on the same rows.</summary>
+public record EvaluateDocument : IUsesResources
+{
+    /// <summary>The model.</summary>
+    [Key("The model version to evaluate, selected by number, by alias or with 'latest'.")]
+    [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
+    public required string Model { get; init; }
+
+    /// <summary>The other one.</summary>
+    [Key(
+        "The model version to compare with. By default, a promotion compares with the version that it would replace.",
+        Unset = "the champion, if there is one"
+    )]
+    [Text(DocumentTexts.Model, DocumentTexts.ReferenceLength, DocumentTexts.ModelPattern)]
+    public string? Against { get; init; }
+
+    /// <summary>The rows.</summary>
+    [Key(
+        "The dataset on which both models are evaluated. Promotion conditions that refer to a model report also use this dataset. If you omit this key, those conditions use the same rows as the newest report.",
+        Unset = "the model's training dataset"
+    )]
+    [Text(DocumentTexts.Dataset, 112, DocumentTexts.DatasetPattern)]
+    public string? Dataset { get; init; }
+
+    /// <summary>Which of them.</summary>
+    [Key("The split to evaluate. The value 'all' selects every row.")]
+    [Words("test", "validation", "train", "all")]
+    public string Split { get; init; } = "test";
+
+    /// <summary>Parts of the rows that are scored by themselves.</summary>
+    [Key(
+        "Subsets of rows that are evaluated separately. Each entry maps a slice name to a SQL condition or a column. A column produces one slice per distinct value.",
+        Unset = "none"
+    )]
+    [Text("a SQL condition or a column name", 1_000)]
+    [Count(1, 50, Keys = "names")]
+    public IReadOnlyDictionary<string, string> Slices { get; init; } =
+        new Dictionary<string, string>();
+
+    /// <inheritdoc/>
+    public virtual IEnumerable<ResourceUse> GetUses()
+    {
+        if (Dataset is { } dataset)
+            yield return ResourceUse.Read(ResourceKind.Dataset, dataset);
+        yield return ResourceUse.Read(ResourceKind.Model, Model);
+        if (Against is { } against)
+            yield return ResourceUse.Read(ResourceKind.Model, against);
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>The last input is the evaluated dataset, by default the one that the model was trained on.</remarks>
+    public virtual IEnumerable<ResourceUse> GetImplicitUses(IReadOnlyList<string> inputs) =>
+        inputs is [.., var rows]
+            ? [ResourceUse.Read(ResourceKind.Dataset, rows["data/".Length..])]
+            : [];
+}

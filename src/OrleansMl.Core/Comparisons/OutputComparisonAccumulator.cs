@@ -1,0 +1,79 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>Sums up two models' answers of one output: on all rows, and slice by slice. Not thread-safe.</summary>
+/// <param name="slices">The names of the expressions that part the rows.</param>
+internal sealed class OutputComparisonAccumulator(IReadOnlyList<string> slices)
+{
+    /// <summary>The name of the slice that has every row.</summary>
+    public const string All = "all";
+
+    private const int MostSlices = 500;
+    private const int MostLetters = 60;
+
+    // No text of a row is empty: that is a missing one.
+    private const string Missing = "";
+    private readonly SliceComparisonAccumulator _all = new(All, ClassPredictions.MaxScores);
+    private readonly Dictionary<string, SliceComparisonAccumulator>[] _values =
+    [
+        .. slices.Select(_ => new Dictionary<string, SliceComparisonAccumulator>()),
+    ];
+    private int _count;
+
+    /// <summary>Adds a row.</summary>
+    /// <param name="model">The version's answer.</param>
+    /// <param name="other">The other one's.</param>
+    /// <param name="valueOf">What an expression gives for the row, by its place.</param>
+    /// <exception cref="InvalidInputException">There are too many values.</exception>
+    public void Add(ScoredPrediction model, ScoredPrediction? other, Func<int, string?> valueOf)
+    {
+        _all.Add(model, other);
+        for (var i = 0; i < slices.Count; i++)
+        {
+            var value = valueOf(i) ?? Missing;
+            if (!_values[i].TryGetValue(value, out var tally))
+                _values[i][value] = tally = Begin(slices[i], value);
+            tally.Add(model, other);
+        }
+    }
+
+    /// <summary>All rows first. A condition is one slice, of the rows that keep it; any other expression is one for each of its values.</summary>
+    public IEnumerable<SliceScore> ToScores() =>
+        slices.SelectMany((name, i) => Scores(name, _values[i])).Prepend(_all.ToScore());
+
+    private static IEnumerable<SliceScore> Scores(
+        string name,
+        Dictionary<string, SliceComparisonAccumulator> values
+    ) =>
+        values.Keys.All(value => value is Missing or "0" or "1" or "0.0" or "1.0")
+            ?
+            [
+                (
+                    values.GetValueOrDefault("1")
+                    ?? values.GetValueOrDefault("1.0")
+                    ?? new SliceComparisonAccumulator(name)
+                ).ToScore() with
+                {
+                    Slice = name,
+                },
+            ]
+            : values
+                .OrderBy(value => value.Key, StringComparer.Ordinal)
+                .Select(value => value.Value.ToScore());
+
+    private SliceComparisonAccumulator Begin(string name, string value)
+    {
+        if (++_count > MostSlices)
+            throw new InvalidInputException(
+                $"slices.{name}: the column has more than {MostSlices} distinct values, too many to create a slice for each. Use a categorical column, or a condition such as 'weight > 5'."
+            );
+        return new SliceComparisonAccumulator(
+            value == Missing
+                ? $"{name} without a value"
+                : $"{name} = {(value.Length > MostLetters ? $"{value[..MostLetters]}…" : value)}"
+        );
+    }
+}

@@ -1,0 +1,88 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>Decides whether a version deserves an alias.</summary>
+public static class Promotions
+{
+    /// <summary>The reason of a promotion that had nothing to change.</summary>
+    public const string AlreadyHasAlias = "the version already has the alias";
+
+    private const int MostTold = 10;
+    private const double Alpha = 0.05;
+
+    /// <summary>Classifiers are described by the metrics of their probabilities: the decision is by log loss, and accuracy misleads when a class is rare.</summary>
+    private static readonly string[] Headlines = ["logLoss", "rocAuc", "prAuc"];
+
+    /// <summary>Whether it does, and why, with the figures.</summary>
+    public static (bool Deserves, string Reason) Decide(
+        ModelComparison comparison,
+        PromotionRequirement demand
+    )
+    {
+        ArgumentNullException.ThrowIfNull(comparison);
+        if (comparison.Against is not { } other)
+            return (true, "there is no current version to compare with");
+        if (comparison.Model == other)
+            return (true, "it already has the alias");
+        if (comparison.Unanswered > 0)
+            return (
+                false,
+                $"{comparison.Model} returned no prediction for {Plurals.Count(comparison.Unanswered, "row")} that {other} can predict"
+            );
+        var failed = Failed(comparison.Slices, demand);
+        var basis = comparison.HasFunctionLabels
+            ? " on labels from labeling functions, not from people"
+            : "";
+        if (comparison.Warnings is { Count: > 0 })
+            basis += " (see the comparison's warnings)";
+        if (failed.Count == 0 && comparison.Slices.Any(slice => slice.IsWorse))
+            basis += " (no slice is significantly worse after the Bonferroni correction)";
+        return failed.Count == 0
+            ? (true, $"it beats {other}{basis}: {Describe(comparison.Slices)}")
+            : (false, $"{comparison.Model} does not beat {other}{basis}: {Describe(failed)}");
+    }
+
+    private static List<SliceScore> Failed(
+        IReadOnlyList<SliceScore> slices,
+        PromotionRequirement demand
+    )
+    {
+        if (demand is not PromotionRequirement.NotWorse)
+            return [.. slices.Where(slice => !slice.IsBetter)];
+        var wholes = slices.DistinctBy(slice => slice.Output).ToList();
+
+        // Without the Bonferroni correction, one of many unchanged slices would nearly always look worse by chance.
+        var tests = Math.Max(1, slices.Except(wholes).Count(slice => slice.Noise is not null));
+        return
+        [
+            .. (wholes.Exists(whole => whole.IsBetter) ? [] : wholes).Union(
+                slices.Where(slice =>
+                    slice.IsWorse && (wholes.Contains(slice) || (slice.PValue ?? 0) < Alpha / tests)
+                )
+            ),
+        ];
+    }
+
+    private static string Describe(IReadOnlyList<SliceScore> slices) =>
+        string.Join("; ", slices.Take(MostTold).Select(Describe))
+        + (
+            slices.Count > MostTold
+                ? $"; and {Plurals.Count(slices.Count - MostTold, "more slice")}"
+                : ""
+        );
+
+    private static string Describe(SliceScore slice)
+    {
+        var metrics = Headlines
+            .Where(metric => slice.Metrics.ContainsKey(metric) && slice.Against.ContainsKey(metric))
+            .DefaultIfEmpty(slice.Metrics.Keys.FirstOrDefault() ?? "")
+            .Select(metric =>
+                $"{metric} {slice.Metrics.GetValueOrDefault(metric):0.###} vs. {slice.Against.GetValueOrDefault(metric):0.###}"
+            );
+        var change =
+            slice.Gain < 0 ? $"increased by {-slice.Gain:G3}" : $"reduced by {slice.Gain:G3}";
+        return $"{(slice.Output is null ? "" : $"{slice.Output}, ")}{slice.Slice} ({slice.Rows} rows): {string.Join(", ", metrics)}, {slice.Loss ?? "loss"} {change} ± {slice.Noise:G3}";
+    }
+}

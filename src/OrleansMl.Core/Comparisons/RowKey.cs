@@ -1,0 +1,33 @@
+using System.Globalization;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Datasets;
+
+namespace OrleansMl.Core.Comparisons;
+
+/// <summary>A row's values in its dataset's group and time columns; null where it has none.</summary>
+internal readonly record struct RowKey(string? Group, double? Time)
+{
+    /// <summary>Reads a row's key from the dataset's columns, or else from those of the version's training. Returns null when there are none.</summary>
+    public static RowKey? Of(
+        DatasetManifest dataset,
+        ModelVersionSnapshot version,
+        IReadOnlyDictionary<string, ColumnBatch> columns,
+        int row
+    )
+    {
+        var training = version.Evaluations.ElementAtOrDefault(0);
+        var groups = columns.GetValueOrDefault(dataset.Splits.Group ?? training?.GroupColumn ?? "");
+        var times = columns.GetValueOrDefault(dataset.Splits.Time ?? training?.TimeColumn ?? "");
+        if (groups is null && times is null)
+            return null;
+
+        return new RowKey(
+            groups is null
+                ? null
+                : CategoryText.Of(null, groups, row)
+                    ?? ComparedOutput.NumberOf(groups, row)?.ToString(CultureInfo.InvariantCulture),
+            times is null ? null : ComparedOutput.NumberOf(times, row)
+        );
+    }
+}

@@ -1,0 +1,192 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Contracts.Serving.Traffic;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Documents;
+using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>Lets a model's traffic bring a version in, and waits for the end. Who cancels the work ends the canary.</summary>
+public sealed class CanaryRollout(IGrainFactory grains, TimeProvider time)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>What became of a version that deserves its alias.</summary>
+    internal async Task<PromotedVersion> RunAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromotedVersion found,
+        CanaryKeys keys,
+        CancellationToken stop
+    )
+    {
+        var serving = grains.GetGrain<IModelServingGrain>(found.Model.Name);
+        var now = await GrainRetry.CallAsync(() => serving.GetAsync(stop), time, stop);
+        if (RemovedRouting.Describe(now.Policy.Traffic, work.Checkpoint) is not { } removed)
+            return await RollOutAsync(work, found, keys, stop);
+
+        // A later attempt no longer finds the setting in the policy.
+        await work.ReportAsync(
+            0,
+            keys.Steps.Count,
+            "canary steps",
+            RemovedRouting.AddTo(found, removed)
+        );
+        return RemovedRouting.AddTo(await RollOutAsync(work, found, keys, stop), removed);
+    }
+
+    private async Task<PromotedVersion> RollOutAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromotedVersion found,
+        CanaryKeys keys,
+        CancellationToken stop
+    )
+    {
+        var (model, version) = (found.Model.Name, found.Model.Version);
+        try
+        {
+            // The same canary again would be the one that has ended. A later attempt repeats both commands, which change nothing then.
+            await SetAsync(model, null, work.Id, stop);
+            await FindAsync(found.Model, stop);
+            await SetAsync(model, keys.ToPolicy(version, found.Alias), work.Id, stop);
+            while (await FindAsync(found.Model, stop) is { Canary: { } canary } traffic)
+            {
+                if (canary.Phase is CanaryPhase.Promoted)
+                    return found with { Reason = $"{found.Reason}. As a canary, {canary.Reason}" };
+                if (canary.Phase is CanaryPhase.RolledBack)
+                    return await EndedAsync(found, canary.Reason, stop);
+
+                var waiting = await WaitOrEndIdleAsync(traffic, keys, work.Id, stop);
+                await work.ReportAsync(
+                    canary.Step,
+                    keys.Steps.Count,
+                    $"canary steps{(waiting is null ? "" : $"; {waiting}")}"
+                );
+                await Task.Delay(Pause, time, stop);
+            }
+            return await EndedAsync(
+                found,
+                "the canary was removed from the model's serving policy",
+                stop
+            );
+        }
+        catch (OperationCanceledException)
+        {
+            if (await AwaitedWork.IsCancelledAsync(grains.GetGrain<IWorkGrain>(work.Id), time))
+                await RollBackAsync(found.Model, work.Id);
+            throw;
+        }
+    }
+
+    /// <summary>Promotes a canary whose model has been idle for too long, because further steps would test nothing.</summary>
+    /// <returns>What the canary is waiting for and until when; null if it is not waiting.</returns>
+    private async Task<string?> WaitOrEndIdleAsync(
+        TrafficSnapshot traffic,
+        CanaryKeys keys,
+        string work,
+        CancellationToken stop
+    )
+    {
+        if (traffic is not { Canary.Phase: CanaryPhase.Running, Policy.Canary: not null })
+            return null;
+        if (
+            keys.GetIdleTimeout() is not { } timeout
+            || traffic.Since is not { } began
+            || traffic.Arms.Any(arm => arm.Requests > 0)
+        )
+            return CanaryWait.Describe(traffic, time.GetUtcNow());
+        if (time.GetUtcNow() < began + timeout)
+            return $"the model has received no requests; if none arrive by {CanaryWait.Format(began + timeout)}, the version is promoted untested (see canary.max_wait)";
+
+        var command = new CanaryCommand
+        {
+            CommandId = $"{work}-idle",
+            Action = CanaryAction.Promote,
+            Reason =
+                $"it was not tested: the model received no requests for {DurationText.Format(timeout)}, so the remaining steps were skipped (set canary.max_wait to wait longer)",
+            By = $"work/{work}",
+        };
+        var grain = grains.GetGrain<IModelTrafficGrain>(traffic.Model);
+        try
+        {
+            await GrainRetry.CallAsync(() => grain.CommandAsync(command, stop), time, stop);
+            return null;
+        }
+        catch (ConflictException error)
+        {
+            // The canary has just ended in another way, which the next poll reports.
+            return error.Message;
+        }
+    }
+
+    private async Task<PromotedVersion> EndedAsync(
+        PromotedVersion found,
+        string reason,
+        CancellationToken stop
+    ) =>
+        await grains.GetGrain<IModelGrain>(found.Model.Name).ResolveAsync(found.Alias, stop)
+        == found.Model.Version
+            ? found with
+            {
+                Reason = $"{found.Reason}. Its canary ended: {reason}",
+            }
+            : found with
+            {
+                IsPromoted = false,
+                Reason = $"the canary was rolled back: {reason}",
+            };
+
+    private async Task<TrafficSnapshot?> FindAsync(ModelVersionId id, CancellationToken stop)
+    {
+        var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
+        var seen = await GrainRetry.CallAsync(() => traffic.GetAsync(stop), time, stop);
+        return seen.Canary?.Candidate == id.Version ? seen : null;
+    }
+
+    private async Task SetAsync(
+        string model,
+        CanaryPolicy? canary,
+        string work,
+        CancellationToken stop
+    )
+    {
+        var serving = grains.GetGrain<IModelServingGrain>(model);
+        var now = await GrainRetry.CallAsync(() => serving.GetAsync(stop), time, stop);
+        var traffic = (now.Policy.Traffic ?? new TrafficPolicy()) with { Canary = canary };
+        var change = new ServingPolicyChange
+        {
+            CommandId = $"{work}-{(canary is null ? "clear" : "begin")}",
+            Policy = now.Policy with
+            {
+                Traffic = canary is null ? traffic : traffic with { Split = [], Bandit = null },
+            },
+            Expected = now.Revision,
+            By = $"work/{work}",
+        };
+        await GrainRetry.CallAsync(() => serving.SetAsync(change, stop), time, stop);
+    }
+
+    private async Task RollBackAsync(ModelVersionId id, string work)
+    {
+        if (
+            await FindAsync(id, CancellationToken.None) is not { Canary.Phase: CanaryPhase.Running }
+        )
+            return;
+        var traffic = grains.GetGrain<IModelTrafficGrain>(id.Name);
+        var command = new CanaryCommand
+        {
+            CommandId = $"{work}-cancel",
+            Action = CanaryAction.RollBack,
+            Reason = "its promotion was cancelled",
+            By = $"work/{work}",
+        };
+        await GrainRetry.CallAsync(
+            () => traffic.CommandAsync(command, CancellationToken.None),
+            time,
+            CancellationToken.None
+        );
+    }
+}

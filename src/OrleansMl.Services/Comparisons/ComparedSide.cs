@@ -1,0 +1,78 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving.Jobs;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Tensors;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>A version that answers rows, and what of its answers is judged.</summary>
+internal sealed record ComparedSide(
+    ModelVersionId Model,
+    RowInputs Inputs,
+    IReadOnlyList<ComparedOutput> Outputs
+) : IDisposable
+{
+    private readonly Dictionary<string, UnknownLabels> _unknownByOutput = [];
+
+    /// <summary>How the rows so far got the version's features; null: it uses no feature view.</summary>
+    public FeatureJoinSummary? Features { get; private set; }
+
+    /// <summary>The columns in which missing values were imputed so far; null: there are none.</summary>
+    public IReadOnlyList<ImputedColumn>? Imputed { get; private set; }
+
+    /// <summary>The dataset's columns that hold the version's inputs and ground truth.</summary>
+    public IEnumerable<string> ColumnNames =>
+        Inputs
+            .Columns.Select(column => column.Name)
+            .Concat(Outputs.Select(output => output.Truth.Name));
+
+    /// <summary>Whether the version has scored any row so far.</summary>
+    public bool HasScored { get; set; }
+
+    /// <summary>Counts imputed cells.</summary>
+    public void CountImputed(IReadOnlyList<CellNote> cells)
+    {
+        if (cells.Count > 0)
+            Imputed = Imputations.Add(Imputed ?? [], cells);
+    }
+
+    /// <summary>Counts a true label that matches no class of an output.</summary>
+    public void CountUnknown(ComparedOutput output, string label)
+    {
+        if (!_unknownByOutput.TryGetValue(output.Name, out var labels))
+            _unknownByOutput[output.Name] = labels = new UnknownLabels();
+        labels.Add(label);
+    }
+
+    /// <summary>Returns a warning for each output with labels that match no class.</summary>
+    public IEnumerable<string> DescribeUnknownLabels() =>
+        Outputs
+            .Select(output =>
+                _unknownByOutput
+                    .GetValueOrDefault(output.Name)
+                    ?.Describe($"{Model}", output.Truth.Name)
+            )
+            .OfType<string>();
+
+    /// <summary>Joins a batch with the version's features, and counts the rows that are compared.</summary>
+    public async Task<InputBatch> JoinAsync(
+        IReadOnlyDictionary<string, ColumnBatch> columns,
+        IImageFiles images,
+        int count,
+        int[] compared,
+        CancellationToken cancellationToken
+    )
+    {
+        var joined = await Inputs.JoinAsync(
+            [.. Inputs.Columns.Select(column => columns[column.Name])],
+            count,
+            cancellationToken
+        );
+        Features = FeatureJoinSummary.Combine(Features, joined.Summarize(compared));
+        return joined.WithImages(images);
+    }
+
+    public void Dispose() => Inputs.Dispose();
+}

@@ -1,0 +1,157 @@
+using System.Globalization;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>Finds the versions that a document names, and compares them.</summary>
+public sealed class ComparedVersions(IGrainFactory grains, ModelComparer comparer)
+{
+    private const string Model = "model/";
+
+    /// <summary>The exact versions: the model, the other one where there is one, their feature views with their tables, and last the rows.</summary>
+    /// <param name="document">What was asked.</param>
+    /// <param name="alias">The alias of the other one, where the document names none.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="NotFoundException">One of them isn't there.</exception>
+    public async Task<IReadOnlyList<string>> FindAsync(
+        EvaluateDocument document,
+        string alias,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        var model =
+            await ResolveAsync(document.Model, "latest", cancellationToken)
+            ?? throw new NotFoundException($"Model version {document.Model} was not found.");
+        List<string> found = [LineageNodeIds.Of(model)];
+        if (document.Against is { } against)
+            found.Add(
+                LineageNodeIds.Of(
+                    await ResolveAsync(against, alias, cancellationToken)
+                        ?? throw new NotFoundException($"Model version {against} was not found.")
+                )
+            );
+        else if (await ResolveAsync($"{model.Name}@{alias}", alias, cancellationToken) is { } other)
+            found.Add(LineageNodeIds.Of(other));
+
+        var dataset = document.Dataset is { } reference
+            ? await FindDatasetAsync(reference, cancellationToken)
+            : (await GetAsync(model, cancellationToken)).Lineage.Dataset;
+        if (dataset is { } known)
+            found.Add(LineageNodeIds.Of(known));
+
+        // A promotion without a condition scores nothing, so it needs no dataset.
+        if (document is PromoteDocument { If: PromotionRequirement.Any })
+            return found;
+        if (dataset is null)
+            throw new InvalidInputException(
+                $"dataset: the model {model} was not trained in this cluster, so its dataset is unknown. Specify a dataset."
+            );
+
+        var (models, named) = await LoadAsync(found, cancellationToken);
+        var rows = await UnseenRows.ChooseAsync(grains, named, models, document, cancellationToken);
+        UnseenRows.RequireHoldOut(models, rows, document);
+        found[^1] = LineageNodeIds.Of(rows.Id);
+        comparer.PrepareSlices(document, rows)?.Dispose();
+        found.InsertRange(
+            found.Count - 1,
+            await comparer.FindFeatureSourcesAsync(models, rows, cancellationToken)
+        );
+        return found;
+    }
+
+    /// <inheritdoc cref="ModelComparer.WithModel"/>
+    internal ComparedVersions WithModel(
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
+    ) => new(grains, comparer.WithModel(model));
+
+    /// <summary>Compares what was found.</summary>
+    public async Task<ModelComparison> CompareAsync(
+        IReadOnlyList<string> found,
+        EvaluateDocument document,
+        Func<long, Task> report,
+        CancellationToken cancellationToken
+    )
+    {
+        var (models, rows) = await LoadAsync(found, cancellationToken);
+        return await comparer.CompareAsync(
+            models[0],
+            models.ElementAtOrDefault(1),
+            rows,
+            found,
+            document,
+            report,
+            cancellationToken
+        );
+    }
+
+    private async Task<(List<ModelVersionSnapshot> Models, DatasetManifest Rows)> LoadAsync(
+        IReadOnlyList<string> found,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(found);
+        var models = new List<ModelVersionSnapshot>();
+        foreach (
+            var model in found.Where(thing => thing.StartsWith(Model, StringComparison.Ordinal))
+        )
+            models.Add(
+                await GetAsync(
+                    ModelVersionId.Parse(model[Model.Length..], CultureInfo.InvariantCulture),
+                    cancellationToken
+                )
+            );
+        var id = DatasetVersionId.Parse(found[^1]["data/".Length..], CultureInfo.InvariantCulture);
+        var rows =
+            await grains
+                .GetGrain<IDatasetGrain>(id.Name)
+                .GetVersionAsync(id.Version, cancellationToken)
+            ?? throw new NotFoundException($"Dataset version {id} no longer exists.");
+        return (models, rows);
+    }
+
+    private async Task<ModelVersionId?> ResolveAsync(
+        string text,
+        string otherwise,
+        CancellationToken cancellationToken
+    )
+    {
+        var parts = text.Split('@');
+        return
+            await grains
+                .GetGrain<IModelGrain>(parts[0])
+                .ResolveAsync(parts.Length > 1 ? parts[1] : otherwise, cancellationToken)
+                is { } version
+            ? new ModelVersionId(parts[0], version)
+            : null;
+    }
+
+    private async Task<ModelVersionSnapshot> GetAsync(
+        ModelVersionId model,
+        CancellationToken cancellationToken
+    ) =>
+        await grains
+            .GetGrain<IModelGrain>(model.Name)
+            .GetVersionAsync(model.Version, cancellationToken)
+        ?? throw new NotFoundException($"Model version {model} was not found.");
+
+    private async Task<DatasetVersionId> FindDatasetAsync(
+        string text,
+        CancellationToken cancellationToken
+    )
+    {
+        var reference = DatasetReference.Parse(text);
+        return (
+            await grains
+                .GetGrain<IDatasetGrain>(reference.Name)
+                .GetVersionAsync(reference.Version, cancellationToken)
+            ?? throw new NotFoundException($"Dataset version {reference} was not found.")
+        ).Id;
+    }
+}

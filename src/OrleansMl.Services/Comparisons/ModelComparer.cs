@@ -1,0 +1,307 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Features;
+using OrleansMl.Core.Tensors;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving.Routing;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>Has two versions answer the same rows, by the way that all calls go, and compares what they say with what is true.</summary>
+public sealed class ModelComparer(
+    IGrainFactory grains,
+    ScoringCalls calls,
+    ModelSignatures signatures,
+    ILocalArtifacts artifacts,
+    IDatasetShards shards,
+    IRowExpressions expressions
+)
+{
+    private const int BatchRows = 1_024;
+    private const int TellingRows = 30;
+
+    private readonly ScoringCalls _calls = calls.WithoutMonitoring();
+
+    /// <inheritdoc cref="ScoringCalls.WithModel"/>
+    internal ModelComparer WithModel(
+        Func<IReadOnlyList<InferenceTensor>, Task<IReadOnlyList<InferenceTensor>>> model
+    ) => new(grains, _calls.WithModel(model), signatures, artifacts, shards, expressions);
+
+    /// <summary>Compares.</summary>
+    /// <param name="model">The version.</param>
+    /// <param name="other">The one before; null: none.</param>
+    /// <param name="dataset">The rows.</param>
+    /// <param name="featureSources">The versions of the feature views' tables, from <see cref="FindFeatureSourcesAsync"/>.</param>
+    /// <param name="document">Which of them, and their slices.</param>
+    /// <param name="report">Told how many rows are done.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <exception cref="InvalidInputException">There is nothing to compare: no such rows, or none that says what is true.</exception>
+    public async Task<ModelComparison> CompareAsync(
+        ModelVersionSnapshot model,
+        ModelVersionSnapshot? other,
+        DatasetManifest dataset,
+        IReadOnlyList<string> featureSources,
+        EvaluateDocument document,
+        Func<long, Task> report,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        ArgumentNullException.ThrowIfNull(report);
+        ArgumentNullException.ThrowIfNull(dataset);
+        ArgumentNullException.ThrowIfNull(model);
+        ModelVersionSnapshot[] models =
+            other is null || other.Id == model.Id ? [model] : [model, other];
+        var sides = await SidesAsync(models, dataset, featureSources, cancellationToken);
+        using var first = sides[0];
+        using var second = sides.ElementAtOrDefault(1);
+        var single = SliceColumns(dataset);
+        using var program = PrepareSlices(document, dataset);
+        var outputs = sides[0].Outputs;
+        OutputComparisonAccumulator[] tallies =
+        [
+            .. outputs.Select(_ => new OutputComparisonAccumulator([.. document.Slices.Keys])),
+        ];
+        byte? split =
+            document.Split != "all" && DatasetSplits.TryParse(document.Split, out var parsed)
+                ? parsed
+                : null;
+        var weakLabels = ProbabilisticLabels.FindAll(
+            dataset,
+            outputs.Select(output => output.Truth.Name)
+        );
+        var (done, unanswered) = (0L, 0L);
+        using var images = await DatasetImages.OpenAsync(artifacts, dataset, cancellationToken);
+        foreach (var shard in dataset.Shards)
+        {
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+            using var batches = shards
+                .ReadRows(file.Path, dataset.Schema, 0, long.MaxValue)
+                .GetEnumerator();
+            while (await ScoringCalls.OffPoolAsync(batches.MoveNext, cancellationToken))
+            {
+                var batch = batches.Current;
+                var columns = dataset
+                    .Schema.Zip(batch.Columns)
+                    .ToDictionary(pair => pair.First.Name, pair => pair.Second);
+                var parts = program?.Run(
+                    [.. single.Select(column => columns[column.Name])],
+                    batch.Rows
+                );
+                var wanted = batch.RowsOf(split is null ? null : document.Split);
+                foreach (var labels in document.Split == "test" ? weakLabels : [])
+                    wanted = [.. wanted.Where(row => labels.IsScored(columns[labels.Source], row))];
+                List<InputBatch> joined = [];
+                foreach (var side in sides)
+                    joined.Add(
+                        await side.JoinAsync(columns, images, batch.Rows, wanted, cancellationToken)
+                    );
+                foreach (var rows in SplitForAll(joined, wanted))
+                {
+                    var answers = new List<Dictionary<int, ScoredPrediction>[]>();
+                    foreach (var (side, inputs) in sides.Zip(joined))
+                        answers.Add(await AskAsync(side, columns, inputs, rows, cancellationToken));
+                    unanswered += rows.Count(row =>
+                        !Add(tallies, answers, parts, row, RowKey.Of(dataset, model, columns, row))
+                    );
+                    await report(done += rows.Length);
+                }
+            }
+        }
+        var scores = tallies
+            .SelectMany(
+                (tally, i) =>
+                    tally
+                        .ToScores()
+                        .Select(score =>
+                            score with
+                            {
+                                Output = outputs.Count > 1 ? outputs[i].Name : null,
+                            }
+                        )
+            )
+            .ToList();
+        foreach (var whole in scores.DistinctBy(score => score.Output))
+        {
+            RequireFit(sides[0], whole.Metrics, whole.Rows);
+            RequireFit(sides[^1], whole.Against, whole.Rows);
+        }
+        var warnings = models
+            .Select(version => UnseenRows.Warn(version, dataset))
+            .Prepend(await BlockedRows.FindWarningAsync(grains, dataset.Id, cancellationToken))
+            .OfType<string>()
+            .Concat(sides.SelectMany(side => side.DescribeUnknownLabels()))
+            .ToList();
+        foreach (var (version, side) in models.Zip(sides))
+        {
+            var units = await TrainingDatasets.CompareUnitsAsync(
+                grains,
+                artifacts,
+                version,
+                dataset,
+                side.ColumnNames,
+                cancellationToken
+            );
+            warnings.AddRange(units.Select(difference => $"For {version.Id}, {difference}."));
+        }
+        // Where the version has no answers, that is what is to be told.
+        return unanswered == 0 && scores.Find(score => score.Rows == 0) is { } empty
+            ? throw new InvalidInputException(
+                $"{dataset.Id} has no rows with ground truth in {(empty.Slice == OutputComparisonAccumulator.All ? $"the split '{document.Split}'" : $"the slice '{empty.Slice}'")}.{(dataset.Splits.Test == 0 && split is not null ? " The dataset has no test split: import it with test rows, or specify another dataset." : "")}"
+            )
+            : new ModelComparison
+            {
+                Model = model.Id,
+                Against = other?.Id,
+                Features = first.Features,
+                AgainstFeatures = second?.Features,
+                Imputed = first.Imputed,
+                AgainstImputed = second?.Imputed,
+                Dataset = dataset.Id,
+                Unanswered = unanswered,
+                Warnings = warnings.Count > 0 ? warnings : null,
+                Slices = scores,
+                HasFunctionLabels = weakLabels.Any(labels =>
+                    document.Split == "test" ? !labels.TestsOnHumanLabels : labels.HasFunctionRows
+                ),
+                LabelNote = ProbabilisticLabels.Describe(weakLabels, document.Split),
+            };
+    }
+
+    /// <summary>Checks that versions can be compared on a dataset, and returns the lineage names of the feature views and tables that they would read.</summary>
+    /// <exception cref="InvalidInputException">The dataset lacks a column that a version needs.</exception>
+    public async Task<IReadOnlyList<string>> FindFeatureSourcesAsync(
+        IEnumerable<ModelVersionSnapshot> models,
+        DatasetManifest dataset,
+        CancellationToken cancellationToken
+    )
+    {
+        var sides = await SidesAsync(
+            [.. models.DistinctBy(model => model.Id)],
+            dataset,
+            featureSources: [],
+            cancellationToken
+        );
+        sides.ForEach(side => side.Dispose());
+        return [.. sides.SelectMany(side => side.Inputs.FeatureSources ?? [])];
+    }
+
+    /// <summary>Type-checks and compiles a comparison's slices; returns null if it has none.</summary>
+    /// <exception cref="InvalidInputException">A slice's expression is invalid.</exception>
+    internal IRowProgram? PrepareSlices(EvaluateDocument document, DatasetManifest dataset) =>
+        document.Slices.Count == 0
+            ? null
+            : expressions.Prepare(
+                SliceColumns(dataset),
+                [
+                    .. document.Slices.Select(slice => new RowExpression(
+                        slice.Key,
+                        slice.Value,
+                        ColumnKind.Text
+                    )),
+                ]
+            );
+
+    private static IEnumerable<int[]> SplitForAll(List<InputBatch> sides, int[] rows) =>
+        sides[0].Split(rows, BatchRows).SelectMany(part => sides[^1].Split(part, BatchRows));
+
+    private static List<DatasetColumn> SliceColumns(DatasetManifest dataset) =>
+        [.. dataset.Schema.Where(column => FeatureColumns.Holds(column.Kind))];
+
+    /// <summary>A version that is never right speaks another language than the data: anything would beat it.</summary>
+    private static void RequireFit(
+        ComparedSide side,
+        IReadOnlyDictionary<string, double> metrics,
+        long rows
+    )
+    {
+        if (
+            rows >= TellingRows
+            && metrics.TryGetValue("accuracy", out var accuracy)
+            && accuracy == 0
+        )
+            throw new InvalidInputException(
+                $"{side.Model} misclassified all {rows} rows. {side.DescribeUnknownLabels().FirstOrDefault("Check that the model's class labels match those in the data.")} You can set the model's labels with 'oml model import --labels'."
+            );
+    }
+
+    /// <summary>Counts a row for each output that all have answered; false where the other one alone has.</summary>
+    private static bool Add(
+        OutputComparisonAccumulator[] tallies,
+        List<Dictionary<int, ScoredPrediction>[]> answers,
+        IReadOnlyList<ColumnBatch>? parts,
+        int row,
+        RowKey? key
+    )
+    {
+        var isAnswered = true;
+        for (var i = 0; i < tallies.Length; i++)
+        {
+            ScoredPrediction? beside =
+                answers.Count > 1 && answers[1][i].TryGetValue(row, out var other) ? other : null;
+            if (!answers[0][i].TryGetValue(row, out var answer))
+                isAnswered &= beside is null;
+            else if (answers.Count == 1 || beside is not null)
+                tallies[i]
+                    .Add(answer with { Key = key }, beside, slice => parts![slice].Texts![row]);
+        }
+        return isAnswered;
+    }
+
+    /// <summary>The versions, each with the outputs that all have, in the same order.</summary>
+    private async Task<List<ComparedSide>> SidesAsync(
+        ModelVersionSnapshot[] models,
+        DatasetManifest dataset,
+        IReadOnlyList<string> featureSources,
+        CancellationToken cancellationToken
+    )
+    {
+        var outputs = ComparedOutputs.Pair(models, dataset);
+        List<ComparedSide> sides = [];
+        var rows = RowSource.Of(dataset) with { FeatureSources = featureSources };
+        foreach (var (i, model) in models.Index())
+        {
+            var inputs = await signatures.OfRowsAsync(model.Id, rows, cancellationToken);
+            sides.Add(new ComparedSide(model.Id, inputs, outputs[i]));
+        }
+        return sides;
+    }
+
+    /// <summary>For each output, the judged answers by their rows.</summary>
+    private async Task<Dictionary<int, ScoredPrediction>[]> AskAsync(
+        ComparedSide side,
+        Dictionary<string, ColumnBatch> columns,
+        InputBatch inputs,
+        int[] positions,
+        CancellationToken cancellationToken
+    )
+    {
+        var rows = await inputs.ReadAsync(positions, cancellationToken);
+        var answered = await _calls.ScoreAsync(side.Model, rows, side.HasScored, cancellationToken);
+        side.HasScored |= answered.Rows.Length > 0;
+        side.CountImputed(answered.Imputed);
+        return [.. side.Outputs.Select(Judge)];
+
+        Dictionary<int, ScoredPrediction> Judge(ComparedOutput output)
+        {
+            var judged = new Dictionary<int, ScoredPrediction>();
+            foreach (var (value, row) in output.Read(answered.Outputs).Zip(answered.Rows))
+            {
+                if (output.Judge(value, columns[output.Truth.Name], row) is not { } answer)
+                    continue;
+
+                judged[row] = answer;
+                if (answer.UnknownLabel is { } label)
+                    side.CountUnknown(output, label);
+            }
+            return judged;
+        }
+    }
+}

@@ -1,0 +1,390 @@
+using System.Globalization;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Security;
+using OrleansMl.Services.Serving.Rollout;
+using OrleansMl.Services.Work;
+
+namespace OrleansMl.Services.Comparisons;
+
+/// <summary>Gives a version an alias if it beats the one that has it, loads everywhere and answers in time. The reason stands in the alias's history.</summary>
+public sealed class PromoteWork(
+    IGrainFactory grains,
+    ComparedVersions versions,
+    ServedCalls served,
+    VersionWarmUp warmUp,
+    CanaryRollout rollout,
+    PromotionReports reports,
+    RuleAudit audit,
+    IClusterUpgrade upgrade,
+    TimeProvider time
+) : IWork<PromoteDocument, PromotedVersion>, IDerivedWork<PromoteDocument, PromotedVersion>
+{
+    /// <summary>Its kind.</summary>
+    public const string Kind = "promote";
+
+    private const int MaxReason = 500;
+    private const int MaxNewerVersions = 3;
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindInputsAsync(
+        PromoteDocument document,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        if (document.When is not null || document.ForwardOnly)
+            await upgrade.RequireAsync(
+                IClusterUpgrade.Since020,
+                "Promotions with 'when'",
+                cancellationToken
+            );
+        return await versions.FindAsync(document, document.Alias, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<bool> IsThereAsync(PromotedVersion result, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(result);
+        return Task.FromResult(result.IsLasting);
+    }
+
+    /// <inheritdoc/>
+    public async Task<PromotedVersion> RunAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        CancellationToken stop
+    )
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        var ask = work.Document;
+        // What an earlier attempt has found holds for this one, too: the alias may have moved since.
+        var found = work.Checkpoint?.Comparison is { } before
+            ? work.Checkpoint
+            : await GrainRetry.CallAsync(() => JudgeAsync(work, ask, stop), time, stop);
+        return found.IsPromoted
+            ? await GrainRetry.CallAsync(() => HandOverAsync(work, found, stop), time, stop)
+            : found;
+    }
+
+    /// <summary>Gives the alias to a version that deserves it; may be repeated.</summary>
+    private async Task<PromotedVersion> HandOverAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromotedVersion found,
+        CancellationToken stop
+    )
+    {
+        var ask = work.Document;
+        var model = grains.GetGrain<IModelGrain>(found.Model.Name);
+        var there = await model.ResolveAsync(ask.Alias, stop);
+        if (there == found.Model.Version)
+            return found;
+        if (ask.ForwardOnly && there > found.Model.Version)
+            return found with
+            {
+                IsPromoted = false,
+                Reason = $"the alias already points to the newer version {there}",
+            };
+        if (
+            ask.Alias == PromotionPolicy.ChampionAlias
+            && await AwaitsAsync(found, work.Id, stop) is { } why
+        )
+            return found with { IsPromoted = false, Reason = why };
+        // It was compared with the one that had it then, or with none; whoever moved it meanwhile had a reason.
+        if (
+            ask.Against is null
+            && found.Comparison is { } compared
+            && compared.Against?.Version != there
+        )
+            throw new ConflictException(
+                $"The alias '{ask.Alias}' changed while {found.Model} was being compared with {compared.Against?.ToString() ?? "no version"}. Run the promotion again."
+            );
+        if (ask.Canary is { } canary && there is not null)
+            return await rollout.RunAsync(work, found, canary, stop);
+
+        var submitter = await GetSubmitterAsync(work.Id, stop);
+        var entry = await audit.AskAsync(
+            "promotion",
+            "model.alias.move",
+            $"model/{found.Model.Name}",
+            $"{ask.Alias}: {(there is null ? "no version" : $"version {there}")} -> version {found.Model.Version} (task {work.Id}, submitted by {submitter}): {found.Reason}",
+            $"work/{work.Id}",
+            stop
+        );
+        try
+        {
+            await model.MoveAliasAsync(
+                new AliasMove
+                {
+                    CommandId = work.Id,
+                    Alias = ask.Alias,
+                    Version = found.Model.Version,
+                    Expected = there ?? 0,
+                    Reason = Short($"submitted by {submitter}: {found.Reason}"),
+                    By = $"work/{work.Id}",
+                },
+                stop
+            );
+        }
+        catch (Exception error)
+            when (error is ConflictException or NotFoundException or InvalidInputException)
+        {
+            await audit.RefusedAsync(entry, error.Message, CancellationToken.None);
+            throw;
+        }
+
+        await audit.DoneAsync(entry, CancellationToken.None);
+        return found;
+    }
+
+    private async Task<PromotedVersion> JudgeAsync(
+        WorkContext<PromoteDocument, PromotedVersion> work,
+        PromoteDocument ask,
+        CancellationToken stop
+    )
+    {
+        var things = work.MadeOf;
+        var id = ModelVersionId.Parse(things[0]["model/".Length..], CultureInfo.InvariantCulture);
+        if (await grains.GetGrain<IModelGrain>(id.Name).ResolveAsync(ask.Alias, stop) == id.Version)
+            return new PromotedVersion
+            {
+                Model = id,
+                Alias = ask.Alias,
+                IsPromoted = true,
+                Reason = Promotions.AlreadyHasAlias,
+            };
+
+        DatasetVersionId? dataset = ask.Dataset is null
+            ? null
+            : DatasetVersionId.Parse(things[^1]["data/".Length..], CultureInfo.InvariantCulture);
+
+        // Rules come first: a version with target leakage would win the comparison.
+        var rules = await ApplyRulesAsync(work.Id, id, dataset, ask, stop);
+        if (rules is { Promoted: false })
+            return new PromotedVersion
+            {
+                Model = id,
+                Alias = ask.Alias,
+                IsPromoted = false,
+                Reason = rules.Reason,
+            };
+
+        var (blocks, change) = await CheckCallersAsync(id, ask.Alias, stop);
+        var (deserves, reason) = (true, "no comparison was requested");
+        ModelComparison? comparison = null;
+        if (ask.If is not PromotionRequirement.Any)
+        {
+            comparison = await versions.CompareAsync(
+                things,
+                ask,
+                rows => work.ReportAsync(rows, unit: "rows"),
+                stop
+            );
+            (deserves, reason) = Promotions.Decide(comparison, ask.If);
+        }
+        var isLasting = !deserves;
+        if (deserves && change is not null)
+            (deserves, reason) = (!blocks && !ask.ForwardOnly, $"{reason}. {change}");
+        if (deserves)
+        {
+            try
+            {
+                await warmUp.WarmAsync(id, stop);
+                if (
+                    ask.LatencyP99Ms is { } most
+                    && await served.MeasureAsync(id, stop) is var taken
+                    && taken > most
+                )
+                    (deserves, reason) = (
+                        false,
+                        $"{id} has a p99 latency of {taken:0.###} ms, above the limit of {most:0.###} ms"
+                    );
+            }
+            catch (ConflictException error)
+            {
+                (deserves, reason) = (false, error.Message);
+            }
+        }
+        var found = new PromotedVersion
+        {
+            Model = id,
+            Alias = ask.Alias,
+            IsPromoted = deserves,
+            Reason = rules is null || !deserves ? reason : $"{reason}. {rules.Reason}",
+            Comparison = comparison,
+            IsLasting = isLasting,
+        };
+        await work.ReportAsync(
+            new()
+            {
+                Done = 1,
+                Total = 1,
+                Unit = "comparisons",
+            },
+            found
+        );
+        return found;
+    }
+
+    /// <summary>Describes what the alias's callers would notice. A change blocks the promotion if their requests would be misread instead of rejected.</summary>
+    private async Task<(bool Blocks, string? Change)> CheckCallersAsync(
+        ModelVersionId id,
+        string alias,
+        CancellationToken stop
+    )
+    {
+        var model = grains.GetGrain<IModelGrain>(id.Name);
+        if (
+            await model.ResolveAsync(alias, stop) is not { } holder
+            || await model.GetVersionAsync(holder, stop) is not { } served
+            || await model.GetVersionAsync(id.Version, stop) is not { } next
+        )
+            return (false, null);
+
+        if (SignatureChanges.FindOtherColumns(served.Signature, next.Signature) is { } misread)
+            return (
+                true,
+                $"However, version {id.Version} {misread}, so callers of version {holder} could get wrong predictions. Once those callers are ready for the new inputs, run: oml model alias {id.Name} {alias} {id.Version}"
+            );
+        return SignatureChanges.Find(served.Signature, next.Signature) is { } change
+            ? (
+                false,
+                $"Callers of version {holder} may need changes: version {id.Version} {change}"
+            )
+            : (false, null);
+    }
+
+    /// <summary>Evaluates <c>when</c> as a training configuration's <c>promotion.when</c> is evaluated; null if there are no rules.</summary>
+    private async Task<PromotionDecision?> ApplyRulesAsync(
+        string work,
+        ModelVersionId id,
+        DatasetVersionId? dataset,
+        PromoteDocument ask,
+        CancellationToken stop
+    )
+    {
+        if (ask.When is not { } rules)
+            return null;
+
+        var model = grains.GetGrain<IModelGrain>(id.Name);
+        var version = (await model.GetVersionAsync(id.Version, stop))!;
+        var champion = await model.ResolveAsync(PromotionPolicy.ChampionAlias, stop) is { } number
+            ? await model.GetVersionAsync(number, stop)
+            : null;
+        var holder = champion is null
+            ? null
+            : new PromotionChampion(champion.Id.Version, champion.Evaluations, champion.Warnings);
+        var parsed = PromotionPolicy.Parse(rules);
+
+        // No report is computed for a version that the other rules reject.
+        var decision = PromotionPolicy.Decide(
+            ask.Alias,
+            previous: null,
+            [.. parsed.Where(rule => !rule.TestsReports)],
+            version.Evaluations,
+            holder,
+            version.Warnings
+        );
+        var needed = parsed
+            .SelectMany(rule => rule.ReportedMetrics)
+            .ToLookup(metric => metric.OfChampion);
+        if (decision is { Promoted: false } || needed.Count == 0)
+            return decision;
+
+        // Online learning registers versions faster than reports are computed, and the backlog must not grow.
+        var latest = await model.ResolveAsync("latest", stop);
+        if (ask.ForwardOnly && latest - id.Version > MaxNewerVersions)
+            return new PromotionDecision
+            {
+                Alias = ask.Alias,
+                Promoted = false,
+                Reason =
+                    $"the report on {id} was skipped because the newer version {latest} already exists, so the promotion rules could not be checked",
+            };
+
+        List<string> problems = [];
+        (DatasetVersionId, string)? rows = dataset is { } named ? (named, ask.Split) : null;
+        var own = await reports.GetAsync(work, version, [.. needed[false]], rows, problems, stop);
+        if (holder is not null)
+            holder = holder with
+            {
+                Reports = await reports.GetAsync(
+                    work,
+                    champion!,
+                    [.. needed[true]],
+                    rows,
+                    problems,
+                    stop
+                ),
+            };
+
+        decision = PromotionPolicy.Decide(
+            ask.Alias,
+            previous: null,
+            parsed,
+            version.Evaluations,
+            holder,
+            version.Warnings,
+            own
+        )!;
+        return decision with { Reason = string.Join(". ", problems.Prepend(decision.Reason)) };
+    }
+
+    /// <summary>Where people decide: proposes the version, and says how that stands. Null: it may take over.</summary>
+    private async Task<string?> AwaitsAsync(
+        PromotedVersion found,
+        string id,
+        CancellationToken stop
+    )
+    {
+        var (name, version) = (found.Model.Name, found.Model.Version);
+        var grain = grains.GetGrain<IModelGrain>(name);
+        var model = (await grain.GetAsync(stop))!;
+        if (model.MayServe(version))
+            return null;
+
+        var checks = $"Automatic checks: {found.Reason}";
+        var proposal = model.Proposals.FirstOrDefault(each => each.Version == version);
+        if (proposal is { IsApproved: false })
+            return $"{proposal.DecidedBy} declined the promotion{(proposal.DecisionReason.Length > 0 ? $": {proposal.DecisionReason}" : "")}. {checks}";
+        if (proposal is null)
+            await ProposeAsync(found, id, stop);
+        return $"the version is awaiting approval ('oml model approve {found.Model}'). {checks}";
+    }
+
+    /// <summary>Proposes the version in the name of the task's submitter, so that the submitter cannot approve it.</summary>
+    private async Task ProposeAsync(PromotedVersion found, string id, CancellationToken stop)
+    {
+        var (name, version) = (found.Model.Name, found.Model.Version);
+        var submitter = await GetSubmitterAsync(id, stop);
+        var entry = await audit.AskAsync(
+            "promotion",
+            "model.propose",
+            $"model/{name}",
+            $"version {version} (task {id}, submitted by {submitter}): {found.Reason}",
+            $"work/{id}",
+            stop
+        );
+        await grains
+            .GetGrain<IModelGrain>(name)
+            .ProposeAsync(version, Short($"task {id}: {found.Reason}"), submitter, stop);
+        await audit.DoneAsync(entry, CancellationToken.None);
+    }
+
+    private async Task<string> GetSubmitterAsync(string id, CancellationToken stop)
+    {
+        var task = await grains.GetGrain<IWorkGrain>(id).GetAsync(stop);
+        // An Orleans client without a token need not give a name.
+        return task?.Spec.SubmittedBy is { Length: > 0 } submitter ? submitter : "unknown";
+    }
+
+    private static string Short(string reason) =>
+        reason.Length > MaxReason ? reason[..MaxReason] : reason;
+}

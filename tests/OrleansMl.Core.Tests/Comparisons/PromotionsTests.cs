@@ -1,0 +1,261 @@
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Monitoring.Quality;
+using OrleansMl.Core.Tests.Training.Configuration;
+
+namespace OrleansMl.Core.Tests.Comparisons;
+
+public sealed class PromotionsTests
+{
+    private const int Rows = 400;
+
+    [Fact]
+    public void Chance_alone_seldom_makes_a_champion_and_a_real_gain_nearly_always_does()
+    {
+        var random = new Random(7);
+        var (lucky, earned) = (0, 0);
+        for (var trial = 0; trial < 400; trial++)
+        {
+            // Both err by as much; the other model of the second pair by twice as much.
+            lucky += Promotions.Decide(Compare(random, 1, 1), PromotionRequirement.Better).Deserves
+                ? 1
+                : 0;
+            earned += Promotions.Decide(Compare(random, 1, 2), PromotionRequirement.Better).Deserves
+                ? 1
+                : 0;
+        }
+
+        // One end of what 95 % of chance brings is 2.5 %, of 400 trials 10.
+        Assert.InRange(lucky, 1, 22);
+        Assert.Equal(400, earned);
+    }
+
+    [Fact]
+    public void The_noise_is_that_of_the_differences_row_by_row()
+    {
+        double[] gains = [0.5, 0.1, -0.2, 0.4, 0.3];
+        var tally = new SliceComparisonAccumulator("all");
+        foreach (var gain in gains)
+            // A hard row is hard for both.
+            tally.Add(Squared(9), Squared(9 + gain));
+
+        var score = tally.ToScore();
+        var deviation = Math.Sqrt(gains.Sum(gain => Math.Pow(gain - gains.Average(), 2)) / 4);
+
+        Assert.Equal(gains.Average(), score.Gain!.Value, 9);
+        // Student's t of 4 degrees of freedom at 97.5 %, as tables have it.
+        Assert.Equal(2.776445 * deviation / Math.Sqrt(5), score.Noise!.Value, 6);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Chance_seldom_makes_a_champion_when_the_gain_varies_by_group_or_by_day(
+        bool isGrouped
+    )
+    {
+        var random = new Random(7);
+        var (naive, aware) = (0, 0);
+        for (var trial = 0; trial < 200; trial++)
+        {
+            var (byRow, byKey) = (
+                new SliceComparisonAccumulator("all"),
+                new SliceComparisonAccumulator("all")
+            );
+            for (var unit = 0; unit < 16; unit++)
+            {
+                var shared = random.NextDouble() - 0.5;
+                var key = isGrouped ? new RowKey($"{unit}", null) : new RowKey(null, unit);
+                for (var row = 0; row < 25; row++)
+                {
+                    var other = Squared(2 + shared + random.NextDouble() - 0.5);
+                    byRow.Add(Squared(2), other);
+                    byKey.Add(Squared(2) with { Key = key }, other);
+                }
+            }
+            naive += byRow.ToScore().IsBetter ? 1 : 0;
+            aware += byKey.ToScore().IsBetter ? 1 : 0;
+        }
+
+        // 2.5% of 200 trials are 5.
+        Assert.InRange(aware, 0, 12);
+        Assert.InRange(naive, 40, 200);
+    }
+
+    [Fact]
+    public void A_slice_that_got_worse_keeps_the_champion_and_is_named()
+    {
+        var (better, worse, same) = (
+            Score("all", 0.5, 0.1),
+            Score("north", -0.4, 0.1),
+            Score("south", 0.05, 0.1)
+        );
+
+        var refused = Promotions.Decide(Of(better, worse), PromotionRequirement.NotWorse);
+        var allowed = Promotions.Decide(Of(better, same), PromotionRequirement.NotWorse);
+        var strict = Promotions.Decide(Of(better, same), PromotionRequirement.Better);
+
+        Assert.False(refused.Deserves);
+        Assert.Contains("north (10 rows)", refused.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("all (10 rows)", refused.Reason, StringComparison.Ordinal);
+        Assert.True(allowed.Deserves);
+        Assert.False(strict.Deserves);
+        Assert.True(
+            Promotions
+                .Decide(Of(worse) with { Against = null }, PromotionRequirement.Better)
+                .Deserves
+        );
+    }
+
+    [Fact]
+    public void Many_unchanged_slices_seldom_block_a_promotion_but_a_worse_one_does()
+    {
+        var random = new Random(7);
+        var (byChance, blocked) = (0, 0);
+        for (var trial = 0; trial < 100; trial++)
+        {
+            SliceScore[] slices =
+            [
+                Score("all", 0.5, 0.1),
+                .. Enumerable.Range(0, 20).Select(i => Simulate($"equal {i}", 0)),
+            ];
+            byChance += Blocks(slices) ? 1 : 0;
+            blocked += Blocks([.. slices, Simulate("worse", -0.4)]) ? 1 : 0;
+        }
+
+        // 2.5 are expected; without the correction, 40.
+        Assert.InRange(byChance, 0, 10);
+        Assert.Equal(100, blocked);
+
+        static bool Blocks(SliceScore[] scores) =>
+            !Promotions.Decide(Of(scores), PromotionRequirement.NotWorse).Deserves;
+
+        SliceScore Simulate(string name, double gain)
+        {
+            var tally = new SliceComparisonAccumulator(name);
+            for (var row = 0; row < 40; row++)
+                tally.Add(Squared(2), Squared(2 + gain + random.NextDouble() - 0.5));
+            return tally.ToScore();
+        }
+    }
+
+    [Fact]
+    public void A_version_that_leaves_rows_unanswered_is_no_champion_however_good_on_the_rest()
+    {
+        var (deserves, reason) = Promotions.Decide(
+            Of(Score("all", 0.5, 0.1)) with
+            {
+                Unanswered = 3,
+            },
+            PromotionRequirement.NotWorse
+        );
+
+        Assert.False(deserves);
+        Assert.Equal("m@2 returned no prediction for 3 rows that m@1 can predict", reason);
+    }
+
+    [Theory]
+    [InlineData(0.5, 0.0, true)]
+    [InlineData(0.0, 0.5, true)]
+    [InlineData(0.0, 0.0, false)]
+    [InlineData(0.5, -0.5, false)]
+    public void Of_several_outputs_one_is_to_be_better_and_none_worse(
+        double price,
+        double late,
+        bool deserves
+    )
+    {
+        var both = Of(
+            Score("all", price, 0.1) with
+            {
+                Output = "price",
+            },
+            Score("all", late, 0.1) with
+            {
+                Output = "late",
+            }
+        );
+
+        Assert.Equal(deserves, Promotions.Decide(both, PromotionRequirement.NotWorse).Deserves);
+        Assert.False(Promotions.Decide(both, PromotionRequirement.Better).Deserves);
+    }
+
+    [Fact]
+    public void A_condition_is_one_slice_and_a_column_one_for_each_value_even_of_numbers()
+    {
+        var tally = new OutputComparisonAccumulator(["heavy", "region"]);
+        foreach (
+            var row in new[]
+            {
+                ["1", "0"],
+                ["0", "1"],
+                ["1", "2"],
+                [null, "2"],
+                new[] { "0", null },
+            }
+        )
+            tally.Add(Squared(1), Squared(2), slice => row[slice]);
+
+        Assert.Equal(
+            [
+                ("all", 5),
+                ("heavy", 2),
+                ("region without a value", 1),
+                ("region = 0", 1),
+                ("region = 1", 1),
+                ("region = 2", 2L),
+            ],
+            tally.ToScores().Select(score => (score.Slice, score.Rows))
+        );
+    }
+
+    [Fact]
+    public void A_higher_loss_is_reported_as_an_increase() =>
+        Assert.Contains(
+            "loss increased by 2 ± 1",
+            Promotions.Decide(Of(Score("all", -2, 1)), PromotionRequirement.Better).Reason,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    public void The_reference_in_the_documentation_is_what_is_read() =>
+        RepositoryFiles.AssertKeys("promote.md", typeof(PromoteDocument));
+
+    private static ModelComparison Compare(Random random, double error, double other)
+    {
+        var tally = new SliceComparisonAccumulator("all");
+        for (var row = 0; row < Rows; row++)
+            tally.Add(Squared(Square(error)), Squared(Square(other)));
+        return Of(tally.ToScore());
+
+        double Square(double spread) =>
+            Math.Pow(
+                spread
+                    * Math.Sqrt(-2 * Math.Log(1 - random.NextDouble()))
+                    * Math.Cos(2 * Math.PI * random.NextDouble()),
+                2
+            );
+    }
+
+    private static ScoredPrediction Squared(double error) =>
+        new(new QualityCounters { Count = 1, Squares = error });
+
+    private static SliceScore Score(string name, double gain, double noise) =>
+        new()
+        {
+            Slice = name,
+            Rows = 10,
+            Gain = gain,
+            Noise = noise,
+        };
+
+    private static ModelComparison Of(params SliceScore[] slices) =>
+        new()
+        {
+            Model = new ModelVersionId("m", 2),
+            Against = new ModelVersionId("m", 1),
+            Dataset = new DatasetVersionId("d", 1),
+            Slices = slices,
+        };
+}
