@@ -67,7 +67,7 @@ public static class ExpectationsWriter
                 # Expectations inferred from {dataset}. Review them, add the bounds that you know, and apply them:
                 #   oml dataset expect {dataset.Name} --set FILE
                 # Inferred bounds have a wide margin, and columns that change over time have none. Columns other than free text and
-                # identifiers are also compared with the earlier rows. All keys: docs/guides/data/validation.md.
+                # identifiers are also compared with the earlier rows. All keys: docs/reference/yaml/expectations.md.
 
                 """ + DocumentWriter.Write(new MappingNode(1, 1, keys));
     }

@@ -157,7 +157,6 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
         foreach (
             var (name, file) in new[]
             {
-                ("orders.xlsx", CasesSilo.File("data/orders.xlsx")),
                 ("churn.yaml", CasesSilo.File("docs/churn.yaml")),
                 ("iris.yaml", Path.Combine(Root(), "examples/iris-linear.yaml")),
                 ("resnet50.onnx", CasesSilo.File("docs/fashion.onnx")),
