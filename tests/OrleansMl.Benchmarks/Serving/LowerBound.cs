@@ -1,6 +1,9 @@
+using OrleansMl.Benchmarks.Operations;
+using OrleansMl.Client;
+
 namespace OrleansMl.Benchmarks.Serving;
 
-/// <summary>Compares a <see cref="BareServer"/> with the plain service, to show which one-row ratios this machine allows.</summary>
+/// <summary>Compares a silo's one-row requests with a <see cref="BareServer"/>, which is as fast as this machine allows.</summary>
 internal static class LowerBound
 {
     public const string Name = "lower-bound";
@@ -15,31 +18,32 @@ internal static class LowerBound
     )
     {
         var request = LoadRequest.PeerBinary(Model, 1);
-        await using var peer = await PeerProcess.StartAsync(
-            [$"{Model}={model}"],
-            cancellationToken
+        await using var silo = await BenchSilo.StartAsync(["gateway", "serve"], cancellationToken);
+        using var client = new OrleansMlClient(
+            new OrleansMlClientOptions { Endpoints = [silo.Url] }
         );
+        await client.Models.ImportAsync(Model, model, cancellationToken: cancellationToken);
         await using var polling = await StartBareAsync(polls: true);
         await using var sleeping = await StartBareAsync(polls: false);
 
-        // The plain service needs several turns until .NET has optimized its code.
-        for (var turn = 0; turn < 3 && !options.IsSmokeTest; turn++)
-            await LoadAsync(peer);
+        // The silo needs several turns until .NET has optimized its code.
+        for (var turn = 0; turn < 5 && !options.IsSmokeTest; turn++)
+            await LoadAsync(silo.Url, silo.ProcessId, ServingBench.OneRow);
 
-        List<ServingFigures> peerRounds = [];
+        List<ServingFigures> siloRounds = [];
         List<ServingFigures> pollingRounds = [];
         List<ServingFigures> sleepingRounds = [];
         for (var round = 0; round < options.Rounds; round++)
         {
-            pollingRounds.Add(await LoadAsync(polling));
-            peerRounds.Add(await LoadAsync(peer));
-            sleepingRounds.Add(await LoadAsync(sleeping));
+            pollingRounds.Add(await LoadAsync(polling.Url, polling.ProcessId, request));
+            siloRounds.Add(await LoadAsync(silo.Url, silo.ProcessId, ServingBench.OneRow));
+            sleepingRounds.Add(await LoadAsync(sleeping.Url, sleeping.ProcessId, request));
         }
 
         return
         [
-            .. Rows("bare server that polls", pollingRounds, peerRounds),
-            .. Rows("bare server that sleeps", sleepingRounds, peerRounds),
+            .. Rows("against a bare server that polls", pollingRounds, siloRounds),
+            .. Rows("against a bare server that sleeps", sleepingRounds, siloRounds),
         ];
 
         Task<PeerProcess> StartBareAsync(bool polls) =>
@@ -49,12 +53,12 @@ internal static class LowerBound
                 cancellationToken
             );
 
-        Task<ServingFigures> LoadAsync(PeerProcess server) =>
+        Task<ServingFigures> LoadAsync(Uri url, int process, byte[] message) =>
             ServingBench.LoadAsync(
-                [server.Url],
-                [server.ProcessId],
+                [url],
+                [process],
                 callers: 1,
-                request,
+                message,
                 folder,
                 cancellationToken,
                 scale: options.Scale
@@ -64,7 +68,7 @@ internal static class LowerBound
     private static BenchRow[] Rows(
         string server,
         List<ServingFigures> bare,
-        List<ServingFigures> peer
+        List<ServingFigures> silo
     )
     {
         return [Row("CPU per request", f => f.Processor), Row("p50", f => f.Median)];
@@ -73,8 +77,8 @@ internal static class LowerBound
             BenchRow.Against(
                 $"{server}: {name}",
                 "µs",
+                [.. silo.Select(figure)],
                 [.. bare.Select(figure)],
-                [.. peer.Select(figure)],
                 largerIsBetter: false
             ) with
             {
