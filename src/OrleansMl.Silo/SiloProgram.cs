@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Doctor;
 using OrleansMl.Silo.Operations;
 

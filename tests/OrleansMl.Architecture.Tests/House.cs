@@ -50,6 +50,19 @@ internal static class House
                 "OrleansMl.Services",
                 "OrleansMl.Gateway",
             ],
+            ["OrleansMl.Hosting"] =
+            [
+                "OrleansMl.Contracts",
+                "OrleansMl.Core",
+                "OrleansMl.Services",
+                "OrleansMl.Bridges",
+                "OrleansMl.Data",
+                "OrleansMl.Grains",
+                "OrleansMl.Storage",
+                "OrleansMl.Gateway",
+                "OrleansMl.Console",
+                "OrleansMl.Engines.Onnx",
+            ],
             ["OrleansMl.Silo"] =
             [
                 "OrleansMl.Contracts",
@@ -60,6 +73,7 @@ internal static class House
                 "OrleansMl.Grains",
                 "OrleansMl.Storage",
                 "OrleansMl.Gateway",
+                "OrleansMl.Hosting",
                 "OrleansMl.Sockets",
                 "OrleansMl.Console",
                 "OrleansMl.Engines.Onnx",
@@ -117,6 +131,7 @@ internal static class House
             [
                 "OrleansMl.Services",
                 "OrleansMl.Grains",
+                "OrleansMl.Hosting",
                 "OrleansMl.Silo",
                 "OrleansMl.Gateway",
             ],

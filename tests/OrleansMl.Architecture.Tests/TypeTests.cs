@@ -46,7 +46,7 @@ public sealed partial class TypeTests
     [InlineData("OrleansMl.Storage", "System.IO.File")]
     [InlineData("OrleansMl.Services", "OrleansMl.Updates.Safetensors.SafetensorsSource")]
     [InlineData("OrleansMl.Client", "System.Net.Http.HttpClient")]
-    [InlineData("OrleansMl.Silo", "System.Diagnostics.Process")]
+    [InlineData("OrleansMl.Hosting", "System.Diagnostics.Process")]
     public void The_rule_about_opening_can_fail(string project, string type) =>
         Assert.Contains(type, Openers(project));
 

@@ -1,6 +1,5 @@
 using OrleansMl.Grains.Tests.Work;
 using OrleansMl.Silo;
-using OrleansMl.Silo.Operations;
 using OrleansMl.Silo.Tests;
 using OrleansMl.Silo.Tests.Serving.Fuzzing;
 using OrleansMl.Silo.Tests.Training;

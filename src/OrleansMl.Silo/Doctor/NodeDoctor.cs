@@ -4,8 +4,8 @@ using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Onnx.Serving;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Code;
-using OrleansMl.Silo.Operations;
 using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Doctor;

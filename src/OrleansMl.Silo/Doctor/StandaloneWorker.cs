@@ -1,7 +1,7 @@
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Doctor;
 

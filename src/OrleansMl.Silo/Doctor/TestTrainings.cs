@@ -7,8 +7,8 @@ using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
-using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Training;
 using OrleansMl.Storage;
 
 namespace OrleansMl.Silo.Doctor;

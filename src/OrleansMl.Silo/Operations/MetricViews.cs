@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using OpenTelemetry.Metrics;
 using OrleansMl.Contracts.Operations;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Operations;
 

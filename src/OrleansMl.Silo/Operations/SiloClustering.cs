@@ -5,6 +5,7 @@ using Orleans.Dashboard;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Storage;
 using OrleansMl.Core.Operations;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Silo.Operations;

@@ -1,3 +1,5 @@
+using OrleansMl.Hosting.Operations;
+
 namespace OrleansMl.Silo.Operations;
 
 /// <summary>The silo's command line.</summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Operations;
 

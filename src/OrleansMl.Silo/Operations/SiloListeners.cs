@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Sockets;
 
 namespace OrleansMl.Silo.Operations;

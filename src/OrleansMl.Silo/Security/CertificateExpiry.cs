@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using OrleansMl.Contracts.Trust.Tls;
-using OrleansMl.Silo.Operations;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Security;
 

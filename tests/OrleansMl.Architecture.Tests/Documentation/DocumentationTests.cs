@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using OrleansMl.Cli;
-using OrleansMl.Silo.Operations;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 

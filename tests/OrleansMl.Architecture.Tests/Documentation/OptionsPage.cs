@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using OrleansMl.Core.Operations;
-using OrleansMl.Silo.Operations;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Architecture.Tests.Documentation;
 

@@ -9,6 +9,7 @@ using OrleansMl.Grains.Models;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Serving;
 using OrleansMl.Silo;
 using OrleansMl.Silo.Operations;
@@ -20,7 +21,7 @@ public sealed class OptionsPageTests
 {
     private static readonly string[] SiloAssemblies =
     [
-        "OrleansMl.Silo",
+        "OrleansMl.Hosting",
         "OrleansMl.Storage",
         "OrleansMl.Gateway",
         "OrleansMl.Console",

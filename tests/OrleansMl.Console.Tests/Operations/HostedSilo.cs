@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Console.Tests.Work;
 using OrleansMl.Core.Work;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Services.Work;
 using OrleansMl.Silo;
 using OrleansMl.Silo.Operations;

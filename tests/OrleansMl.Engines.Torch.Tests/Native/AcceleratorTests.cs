@@ -19,13 +19,13 @@ public sealed class AcceleratorTests
         "cpu"
     )]
     [InlineData(
-        "src/OrleansMl.Silo/OrleansMl.Silo.csproj",
+        "src/OrleansMl.Hosting/OrleansMl.Hosting.csproj",
         "cpu",
         "Microsoft.ML.OnnxRuntime",
         "Gpu"
     )]
     [InlineData(
-        "src/OrleansMl.Silo/OrleansMl.Silo.csproj",
+        "src/OrleansMl.Hosting/OrleansMl.Hosting.csproj",
         "cuda",
         "Microsoft.ML.OnnxRuntime.Gpu",
         "cpu"

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Storage.Operations;
 

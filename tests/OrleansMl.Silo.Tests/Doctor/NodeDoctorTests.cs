@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Doctor;
 using OrleansMl.Silo.Operations;
 

@@ -1,5 +1,5 @@
 using OrleansMl.Core.Datasets;
-using OrleansMl.Silo.Federated;
+using OrleansMl.Hosting.Federated;
 
 namespace OrleansMl.Silo.Tests.Federated;
 

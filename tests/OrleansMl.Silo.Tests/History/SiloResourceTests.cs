@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Core.History;
-using OrleansMl.Silo.History;
+using OrleansMl.Hosting.History;
 
 namespace OrleansMl.Silo.Tests.History;
 

@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Core.Security;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Security;
 using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Security;
 using YamlDotNet.RepresentationModel;
 
 namespace OrleansMl.Silo.Tests.Operations;

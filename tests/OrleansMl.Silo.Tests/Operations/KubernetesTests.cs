@@ -1,5 +1,6 @@
 using k8s.Models;
 using OrleansMl.Contracts.Trust.Tls;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Silo.Tests.Operations;

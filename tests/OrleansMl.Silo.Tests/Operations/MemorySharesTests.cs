@@ -1,4 +1,4 @@
-using OrleansMl.Silo.Operations;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Tests.Operations;
 

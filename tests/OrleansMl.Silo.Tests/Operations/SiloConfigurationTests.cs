@@ -1,6 +1,7 @@
 using OrleansMl.Core.Security;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Security;
 using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Security;
 
 namespace OrleansMl.Silo.Tests.Operations;
 

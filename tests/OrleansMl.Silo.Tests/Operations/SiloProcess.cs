@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Tests.Operations;
 

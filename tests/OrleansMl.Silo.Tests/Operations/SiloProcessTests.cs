@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
-using OrleansMl.Silo.Operations;
+using OrleansMl.Hosting.Operations;
 
 namespace OrleansMl.Silo.Tests.Operations;
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Silo.Security;
+using OrleansMl.Hosting.Security;
 using OrleansMl.Testing.Operations;
 using OrleansMl.Testing.Security;
 

@@ -16,6 +16,7 @@ using OrleansMl.Contracts.Serving.Events;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Engines.Onnx.Tests.Serving;
 using OrleansMl.Gateway.Serving.Grpc.Protocol;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Operations;
 using static OrleansMl.Engines.Onnx.Tests.Serving.OnnxBytes;
 

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using OrleansMl.Hosting.Operations;
 using OrleansMl.Silo.Operations;
 using OrleansMl.Testing.Operations;
 

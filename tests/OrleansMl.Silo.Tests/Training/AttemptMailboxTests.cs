@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 

@@ -5,7 +5,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 

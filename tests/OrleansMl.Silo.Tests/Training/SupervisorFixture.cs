@@ -6,8 +6,8 @@ using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Training;
-using OrleansMl.Silo.Operations;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Training;
 using OrleansMl.Testing.Artifacts;
 
 namespace OrleansMl.Silo.Tests.Training;

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Hosting.Training;
 using OrleansMl.Services.Federated.Submission;
-using OrleansMl.Silo.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 

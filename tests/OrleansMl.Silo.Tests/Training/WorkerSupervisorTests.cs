@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Time.Testing;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Silo.Training;
+using OrleansMl.Hosting.Training;
 
 namespace OrleansMl.Silo.Tests.Training;
 

@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
+using OrleansMl.Hosting.Training;
 using OrleansMl.Services.Work;
-using OrleansMl.Silo.Training;
 
 namespace OrleansMl.Silo.Tests.Work;
 

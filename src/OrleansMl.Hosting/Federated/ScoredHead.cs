@@ -1,0 +1,153 @@
+using System.Runtime.InteropServices;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Training.Architectures;
+using OrleansMl.Core.Training.Configuration.Features;
+using OrleansMl.Core.Training.Metrics;
+
+namespace OrleansMl.Hosting.Federated;
+
+/// <summary>An output of a model beside the column that holds what is true.</summary>
+internal sealed class ScoredHead
+{
+    private readonly HeadPlan _head;
+    private readonly Dictionary<string, int> _classes;
+
+    private ScoredHead(HeadPlan head, DatasetColumn column)
+    {
+        (_head, Column) = (head, column);
+        _classes = head
+            .Classes.Select(static (name, i) => (name, i))
+            .ToDictionary(static c => c.name, static c => c.i);
+    }
+
+    /// <summary>The column with the truth.</summary>
+    public DatasetColumn Column { get; }
+
+    /// <summary>Finds an output's column.</summary>
+    /// <exception cref="InvalidInputException">The dataset lacks it.</exception>
+    public static ScoredHead Of(HeadPlan head, IReadOnlyList<DatasetColumn> schema) =>
+        new(
+            head,
+            schema.FirstOrDefault(column => column.Name == head.Column)
+                ?? throw new InvalidInputException(
+                    $"The dataset has no column '{head.Column}'. This column is needed to evaluate the model's output '{head.Name}'."
+                )
+        );
+
+    /// <summary>Compares some rows.</summary>
+    /// <param name="metrics">Gets the result.</param>
+    /// <param name="index">The head's place there.</param>
+    /// <param name="outputs">Of the model for these rows.</param>
+    /// <param name="truth">The column's values for the whole batch.</param>
+    /// <param name="rows">Which rows of the batch.</param>
+    public void Add(
+        ModelMetrics metrics,
+        int index,
+        IReadOnlyList<InferenceTensor> outputs,
+        ColumnBatch truth,
+        int[] rows
+    )
+    {
+        switch (_head.Type)
+        {
+            case FeatureType.Category:
+                metrics
+                    .Category(index)
+                    .Add(
+                        Values(outputs, PlanSignature.ProbabilitiesOutput(_head)),
+                        [.. rows.Select(row => ClassOf(truth, row))]
+                    );
+                break;
+            case FeatureType.Binary:
+                metrics
+                    .Binary(index)
+                    .Add(
+                        Values(outputs, PlanSignature.ProbabilityOutput(_head)),
+                        [.. rows.Select(row => FlagOf(truth, row))]
+                    );
+                break;
+            default:
+                metrics
+                    .Number(index)
+                    .Add(
+                        Predictions(outputs),
+                        [
+                            .. rows.Select(row =>
+                                (float)(NumberOf(truth, row) - (_head.TargetOffset ?? 0))
+                            ),
+                        ]
+                    );
+                break;
+        }
+    }
+
+    /// <summary>Returns a regression's predictions less the output's offset, which changes no metric.</summary>
+    private ReadOnlySpan<float> Predictions(IReadOnlyList<InferenceTensor> outputs)
+    {
+        if (_head.TargetOffset is not { } offset)
+            return Values(outputs, _head.Name);
+        var values = outputs.First(output => output.Name == _head.Name).Data.Span;
+        return Array.ConvertAll(
+            MemoryMarshal.Cast<byte, double>(values).ToArray(),
+            value => (float)(value - offset)
+        );
+    }
+
+    private static ReadOnlySpan<float> Values(
+        IReadOnlyList<InferenceTensor> outputs,
+        string name
+    ) =>
+        outputs.FirstOrDefault(output => output.Name == name) switch
+        {
+            { Datatype: "FP32" } found => MemoryMarshal.Cast<byte, float>(found.Data.Span),
+            { Datatype: "FP64" } found => Array.ConvertAll(
+                MemoryMarshal.Cast<byte, double>(found.Data.Span).ToArray(),
+                static value => (float)value
+            ),
+            _ => throw new InvalidInputException(
+                $"The model has no floating-point output '{name}' to evaluate; its outputs are {string.Join(", ", outputs.Select(static o => $"'{o.Name}' {o.Datatype}"))}."
+            ),
+        };
+
+    private int ClassOf(ColumnBatch truth, int row)
+    {
+        var name = CategoryText.Of(_head.Source ?? Column, truth, row);
+        return name is not null && _classes.TryGetValue(name, out var index)
+            ? index
+            : throw new InvalidInputException(
+                $"Column '{Column.Name}' has {(name is null ? "a missing value" : $"the value '{name}'")}, which is not one of the model's {_classes.Count} classes."
+            );
+    }
+
+    private bool FlagOf(ColumnBatch truth, int row)
+    {
+        if (Missing(truth, row))
+            throw NoValue();
+        if (_head.Tag is { } tag && truth.Texts is { } texts)
+            return tag.IsIn(texts[row]!);
+        return truth.Booleans is { } flags ? flags[row] : NumberOf(truth, row) != 0;
+    }
+
+    private double NumberOf(ColumnBatch truth, int row)
+    {
+        var value =
+            Missing(truth, row) ? double.NaN
+            : truth.Integers is { } integers ? integers[row]
+            : truth.Numbers?[row] ?? double.NaN;
+        return double.IsNaN(value) ? throw NoValue() : value;
+    }
+
+    /// <summary>Whether a row has no value in a target column.</summary>
+    public static bool Missing(ColumnBatch truth, int row) =>
+        (truth.Missing is { } missing && missing[row])
+        || (truth.Texts is { } texts && texts[row] is null)
+        || (truth.Numbers is { } numbers && double.IsNaN(numbers[row]));
+
+    private InvalidInputException NoValue() =>
+        new(
+            $"Column '{Column.Name}' has a missing or non-numeric value, so the prediction for that row cannot be evaluated."
+        );
+}

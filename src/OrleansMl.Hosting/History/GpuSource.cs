@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using System.Globalization;
+using OrleansMl.Contracts.History;
+using OrleansMl.Core.History;
+using OrleansMl.Services.History;
+
+namespace OrleansMl.Hosting.History;
+
+/// <summary>Samples the utilization and memory of this silo's GPUs with <c>nvidia-smi</c>, if it is installed.</summary>
+/// <remarks>A separate process is used because a failing driver can crash or hang its caller.</remarks>
+internal sealed class GpuSource(string silo, string? searchPath, TimeProvider time) : IHistorySource
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
+
+    private readonly string? _program = (searchPath ?? "")
+        .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+        .Select(folder =>
+            Path.Combine(folder, OperatingSystem.IsWindows() ? "nvidia-smi.exe" : "nvidia-smi")
+        )
+        .FirstOrDefault(File.Exists);
+
+    private DateTimeOffset _retryAt;
+
+    public async Task<IReadOnlyList<HistorySample>> SampleAsync(
+        DateTimeOffset start,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_program is null || now < _retryAt)
+            return [];
+
+        // A process that is stuck in the driver cannot be killed, so a failure must not be repeated at every sample.
+        _retryAt = now + RetryDelay;
+        var output = await QueryAsync(_program, cancellationToken);
+        _retryAt = default;
+        return [new HistorySample(HistoryScope.Silo, silo, start, now, Parse(output))];
+    }
+
+    /// <summary>Reads one line per GPU. Values that a GPU does not report, such as <c>[N/A]</c>, are omitted.</summary>
+    internal static HistoryValues Parse(string output)
+    {
+        var values = new HistoryValues();
+        foreach (var line in output.Split('\n'))
+        {
+            if (
+                line.Split(',', StringSplitOptions.TrimEntries)
+                is not [var index, var percent, var used, var total]
+            )
+                continue;
+
+            if (Number(percent) / 100 is { } utilization)
+                values.Measure(HistoryField.Gpu, utilization, $"cuda:{index}");
+            if (Number(used) / Number(total) is { } memory)
+                values.Measure(HistoryField.GpuMemory, memory, $"cuda:{index}");
+        }
+        return values;
+    }
+
+    private static double? Number(string text) =>
+        double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private async Task<string> QueryAsync(string program, CancellationToken cancellationToken)
+    {
+        string[] arguments =
+        [
+            "--query-gpu=index,utilization.gpu,memory.used,memory.total",
+            "--format=csv,noheader,nounits",
+        ];
+        using var process = Process.Start(
+            new ProcessStartInfo(program, arguments)
+            {
+                RedirectStandardOutput = true,
+                UseShellExecute = false,
+            }
+        )!;
+        try
+        {
+            var output = await process
+                .StandardOutput.ReadToEndAsync(cancellationToken)
+                .WaitAsync(Timeout, time, cancellationToken);
+            await process.WaitForExitAsync(cancellationToken);
+            return process.ExitCode == 0
+                ? output
+                : throw new InvalidOperationException(
+                    $"{program} exited with code {process.ExitCode}: {output.Trim()}"
+                );
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+}

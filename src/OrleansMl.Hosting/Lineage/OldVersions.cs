@@ -1,0 +1,59 @@
+using OrleansMl.Contracts.Work;
+using OrleansMl.Core.Operations;
+using OrleansMl.Services.Lineage;
+
+namespace OrleansMl.Hosting.Lineage;
+
+/// <summary>Has the lineage of versions recorded that release 0.1.0 made, once no silo of it makes more.</summary>
+internal sealed partial class OldVersions(
+    IGrainFactory grains,
+    ICatalog catalog,
+    IClusterUpgrade upgrade,
+    TimeProvider time,
+    ILogger<OldVersions> logger
+) : BackgroundService
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!await TryAsync(stoppingToken))
+            await Task.Delay(Pause, time, stoppingToken);
+    }
+
+    private async Task<bool> TryAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!await upgrade.KnowsAsync(IClusterUpgrade.Since010, cancellationToken))
+                return false;
+            var versions = await catalog.CountAsync(CatalogKinds.Dataset, cancellationToken);
+            var known = await catalog.CountAsync(CatalogKinds.Derivation, cancellationToken);
+            if (versions.Count > 0 && known.Count == 0)
+                // The same id again is the same work, however many silos ask for it.
+                await grains
+                    .GetGrain<IWorkGrain>($"{LineageWork.Kind}-of-old-versions")
+                    .SubmitAsync(
+                        new WorkSpec
+                        {
+                            Kind = LineageWork.Kind,
+                            Document = "{}",
+                            SubmittedBy = "upgrade",
+                        },
+                        cancellationToken
+                    );
+            return true;
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            LogFailed(error);
+            return false;
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "The task that records the lineage of existing versions could not be submitted yet; trying again in a minute"
+    )]
+    private partial void LogFailed(Exception error);
+}

@@ -1,0 +1,116 @@
+using OrleansMl.Bridges.Events;
+using OrleansMl.Console;
+using OrleansMl.Core.Code;
+using OrleansMl.Core.Deletion;
+using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.History;
+using OrleansMl.Core.Limits;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Serving.Routing;
+using OrleansMl.Core.Serving.Traffic;
+using OrleansMl.Data;
+using OrleansMl.Engines.Onnx.Serving;
+using OrleansMl.Gateway;
+using OrleansMl.Gateway.Security;
+using OrleansMl.Grains.Datasets;
+using OrleansMl.Grains.Models;
+using OrleansMl.Grains.Schedules;
+using OrleansMl.Grains.Training;
+using OrleansMl.Grains.Work;
+using OrleansMl.Services.Events;
+using OrleansMl.Services.Federated;
+using OrleansMl.Services.Flows;
+using OrleansMl.Services.Monitoring;
+using OrleansMl.Services.Reports;
+using OrleansMl.Services.Scoring;
+using OrleansMl.Services.Serving;
+using OrleansMl.Services.Serving.Caching;
+using OrleansMl.Storage;
+
+namespace OrleansMl.Hosting.Operations;
+
+/// <summary>Every section of a silo's configuration that fills options: what is read, what is refused as unknown, and what docs/reference/configuration.md lists.</summary>
+internal static class ConfigurationSections
+{
+    /// <summary>The section of <see cref="StorageOptions"/>.</summary>
+    public const string Storage = "Storage";
+
+    /// <summary>The section of <see cref="DataOptions"/>.</summary>
+    public const string Data = "Data";
+
+    /// <summary>The section of <see cref="OnnxEngineOptions"/>.</summary>
+    public const string Onnx = "Onnx";
+
+    /// <summary>The section of the framework's own log levels.</summary>
+    public const string Logging = "Logging";
+
+    /// <summary>Sections that <see cref="SiloConfiguration"/> holds, with their options' defaults.</summary>
+    public static IReadOnlyList<(string Section, Func<object> Create)> Held { get; } =
+    [
+        (SiloOptions.Section, () => new SiloOptions()),
+        (WorkerOptions.Section, () => new WorkerOptions()),
+        (MembershipOptions.Section, () => new MembershipOptions()),
+        (TelemetryOptions.Section, () => new TelemetryOptions()),
+        (Storage, () => new StorageOptions()),
+        (GatewayOptions.Section, () => new GatewayOptions()),
+        (HttpOptions.Section, () => new HttpOptions()),
+        (SecurityOptions.Section, () => new SecurityOptions()),
+        (AuditOptions.Section, () => new AuditOptions()),
+        (CodeOptions.Section, () => new CodeOptions()),
+    ];
+
+    /// <summary>Sections that the owning projects read and check for themselves, with their options' defaults.</summary>
+    public static IReadOnlyList<(string Section, Func<object> Create)> Others { get; } =
+    [
+        (Data, () => new DataOptions()),
+        (Onnx, () => new OnnxEngineOptions()),
+        (DatasetOptions.Section, () => new DatasetOptions()),
+        (ModelOptions.Section, () => new ModelOptions()),
+        (ReportOptions.Section, () => new ReportOptions()),
+        (DeletionOptions.Section, () => new DeletionOptions()),
+        (TrainingRunOptions.Section, () => new TrainingRunOptions()),
+        (TrainingPoolOptions.Section, () => new TrainingPoolOptions()),
+        (FederatedOptions.Section, () => new FederatedOptions()),
+        (PredictorOptions.Section, () => new PredictorOptions()),
+        (WatchOptions.Section, () => new WatchOptions()),
+        (HistoryOptions.Section, () => new HistoryOptions()),
+        (ExplanationOptions.Section, () => new ExplanationOptions()),
+        (NatsOptions.Section, () => new NatsOptions()),
+        (EventConsumerOptions.Section, () => new EventConsumerOptions()),
+        (RoutingOptions.Section, () => new RoutingOptions()),
+        (ScoringOptions.Section, () => new ScoringOptions()),
+        (ScheduleOptions.Section, () => new ScheduleOptions()),
+        (FlowOptions.Section, () => new FlowOptions()),
+        (TrafficOptions.Section, () => new TrafficOptions()),
+        (ResponseCacheOptions.Section, () => new ResponseCacheOptions()),
+        (KeyRingOptions.Section, () => new KeyRingOptions()),
+        (ConsoleOptions.Section, () => new ConsoleOptions()),
+        (LimitOptions.Section, () => new LimitOptions()),
+        (ClusterTokenOptions.Section, () => new ClusterTokenOptions()),
+    ];
+
+    /// <summary>The names that may follow a section's, or stand at the root when it is empty.</summary>
+    public static IReadOnlyCollection<string> Below(string parent)
+    {
+        var prefix = parent.Length == 0 ? "" : parent + ':';
+        return
+        [
+            .. Held.Concat(Others)
+                .Select(section => section.Section)
+                .Append(Logging)
+                .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
+                .Select(name => name[prefix.Length..].Split(':')[0])
+                .Distinct(),
+        ];
+    }
+
+    /// <summary>Sections that hold nothing but sections.</summary>
+    public static IReadOnlyCollection<string> Parents =>
+        [
+            .. Held.Concat(Others)
+                .Select(section => section.Section)
+                .Where(name => name.Contains(':', StringComparison.Ordinal))
+                .Select(name => name.Split(':')[0])
+                .Distinct(),
+        ];
+}

@@ -1,0 +1,20 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Hosting.Operations;
+
+/// <summary>Whether the database answers this silo.</summary>
+internal sealed class DatabaseCheck(IDatabaseHealth database) : IHealthCheck
+{
+    /// <inheritdoc/>
+    public async Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context,
+        CancellationToken cancellationToken = default
+    )
+    {
+        var status = await database.CheckAsync(cancellationToken);
+        return status.Available
+            ? HealthCheckResult.Healthy("The database is reachable.")
+            : HealthCheckResult.Degraded(status.Detail);
+    }
+}

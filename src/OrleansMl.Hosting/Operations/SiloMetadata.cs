@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Reflection;
+using OrleansMl.Core.Operations;
+
+namespace OrleansMl.Hosting.Operations;
+
+/// <summary>What this silo publishes of itself for placement and status.</summary>
+internal static class SiloMetadata
+{
+    private const int CommitDigits = 8;
+
+    /// <summary>The metadata by <see cref="SiloMetadataKeys"/>.</summary>
+    public static Dictionary<string, string> Create(
+        SiloOptions options,
+        string url,
+        string? grpcUrl
+    )
+    {
+        var metadata = new Dictionary<string, string>
+        {
+            [SiloMetadataKeys.Name] = options.Name,
+            [SiloMetadataKeys.Version] = ReadVersion(),
+            [SiloMetadataKeys.Roles] = string.Join(',', options.Roles),
+            [SiloMetadataKeys.Accelerators] = string.Join(
+                ',',
+                options.TrainingDevices().Select(slot => slot.Split(':')[0]).Distinct()
+            ),
+            [SiloMetadataKeys.Memory] = MemoryShares
+                .Of(options)
+                .Total.ToString(CultureInfo.InvariantCulture),
+            [SiloMetadataKeys.HttpUrl] = url,
+        };
+        if (options.Roles.Contains(SiloRoles.Gateway))
+        {
+            metadata[SiloMetadataKeys.GatewayUrl] = url;
+            // With TLS one port takes both.
+            grpcUrl ??= url.StartsWith("https:", StringComparison.Ordinal) ? url : null;
+            if (grpcUrl is not null)
+                metadata[SiloMetadataKeys.GrpcUrl] = grpcUrl;
+        }
+        foreach (var (label, value) in options.Labels)
+            metadata[SiloMetadataKeys.LabelPrefix + label] = value;
+        return metadata;
+    }
+
+    private static string ReadVersion()
+    {
+        var version = typeof(SiloMetadata)
+            .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
+            .InformationalVersion;
+        var commit = version.IndexOf('+', StringComparison.Ordinal);
+        return commit < 0
+            ? version
+            : version[..Math.Min(version.Length, commit + 1 + CommitDigits)];
+    }
+}

@@ -1,0 +1,98 @@
+using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Datasets.Images;
+using OrleansMl.Core.Privacy;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Training.Pretrained;
+
+namespace OrleansMl.Hosting.Training;
+
+/// <summary>What a worker needs on this machine; kept there until disposed.</summary>
+internal sealed class AttemptFiles(Func<ArtifactId, Task<IArtifactLease>> acquire) : IDisposable
+{
+    private readonly List<IArtifactLease> _leases = [];
+
+    /// <summary>An artifact's path.</summary>
+    public async Task<string> FetchAsync(ArtifactId artifact)
+    {
+        _leases.Add(await acquire(artifact));
+        return _leases[^1].Path;
+    }
+
+    /// <summary>Fetches a start version.</summary>
+    public async Task<StartInput> FetchAsync(TrainingStart start) =>
+        new StartInput
+        {
+            Version = $"{start.Version}",
+            OnnxPath = await FetchAsync(start.Onnx),
+            WeightsPath = start.Weights == start.Onnx ? "" : await FetchAsync(start.Weights),
+            GraphSignature = start.GraphSignature,
+            Dataset = start.Dataset,
+            TrainedUntil = start.TrainedUntil,
+            IsCrossValidated = start.IsCrossValidated,
+            KeepsInputTypes = start.KeepsInputTypes,
+        };
+
+    /// <summary>Fetches pretrained encoders.</summary>
+    public async Task<IReadOnlyList<EncoderFile>> FetchAsync(IReadOnlyList<PinnedEncoder> encoders)
+    {
+        List<EncoderFile> files = [];
+        foreach (var encoder in encoders)
+            files.Add(new EncoderFile(encoder, await FetchAsync(encoder.Onnx)));
+        return files;
+    }
+
+    /// <summary>Fetches the image files of a dataset version.</summary>
+    public async Task<IReadOnlyList<LocalImagePack>> FetchImagesAsync(DatasetManifest dataset)
+    {
+        List<LocalImagePack> packs = [];
+        foreach (var pack in dataset.ImagePacks ?? [])
+            packs.Add(new(await FetchAsync(pack.Content), await FetchAsync(pack.Index)));
+        return packs;
+    }
+
+    /// <summary>A run's job, its dataset and start fetched.</summary>
+    public async Task<AttemptInput> PrepareAsync(
+        TrainingRunSpec spec,
+        DatasetManifest dataset,
+        string scratch,
+        string device,
+        SupervisorServices services
+    )
+    {
+        var paths = new List<string>(dataset.Shards.Count);
+        foreach (var shard in dataset.Shards)
+            paths.Add(await FetchAsync(shard.Artifact));
+
+        return new AttemptInput
+        {
+            Config = spec.Config,
+            DataDecides = spec.DataDecides,
+            UsesRevisedDefaults = spec.UsesRevisedDefaults,
+            ChecksSanity = spec.ChecksSanity,
+            Dataset = spec.DatasetPolicy is { } policy
+                ? PrivacyPolicies.ToPublicView(dataset, policy)
+                : JoinedRows.AsSource(dataset, spec.Data?.Source),
+            PrivateRows = spec.DatasetPolicy is null ? null : dataset,
+            ShardPaths = paths,
+            ImagePacks = await FetchImagesAsync(dataset),
+            Start = spec.Start is { } start ? await FetchAsync(start) : null,
+            Encoders = await FetchAsync(spec.Encoders ?? []),
+            EmbeddingCacheDirectory = services.Directories.Embeddings,
+            EmbeddingCacheBytes = services.Options.EmbeddingCacheBytes,
+            ScratchDirectory = scratch,
+            Device = device,
+            Threads = services.Options.Threads,
+            Cores = services.Cores,
+            MemoryLimitBytes = services.MemoryLimitBytes,
+        };
+    }
+
+    public void Dispose()
+    {
+        foreach (var lease in _leases)
+            lease.Dispose();
+    }
+}

@@ -1,0 +1,137 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Options;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Training;
+using OrleansMl.Core.Work;
+using OrleansMl.Hosting.Operations;
+
+namespace OrleansMl.Hosting.Training.Devices;
+
+/// <summary>
+/// Tracks which of this silo's GPUs are available. Each is probed at startup, after an attempt failed on it, and periodically while it
+/// is unavailable. CPU slots are never probed.
+/// </summary>
+internal sealed partial class DeviceMonitor(
+    string silo,
+    IReadOnlyList<string> devices,
+    IDeviceProbe probe,
+    IOptions<WorkerOptions> options,
+    TimeProvider time,
+    ILogger<DeviceMonitor> logger
+) : BackgroundService
+{
+    private const string Starting = "the silo is probing its GPUs";
+
+    private readonly ConcurrentDictionary<string, string> _problems = new();
+    private volatile bool _isStarting = devices.Any(IsGpu);
+
+    /// <summary>Raised when a slot may have become available or unavailable. Handlers must return at once.</summary>
+    public event EventHandler? Changed;
+
+    public static bool IsGpu(string device) => Accelerators.OfSlot(device) == Accelerators.Cuda;
+
+    /// <summary>Returns the reason why a compute slot accepts no tasks, or null if it accepts them.</summary>
+    /// <remarks>The CPU slots also wait for the first probes; otherwise they would take the tasks that prefer a GPU.</remarks>
+    public string? ProblemOf(string slot) =>
+        _isStarting ? Starting : _problems.GetValueOrDefault(WorkerCall.DeviceOf(slot));
+
+    /// <summary>Probes the device of a run's failed attempt. If the device has failed, returns a verdict that does not count against the run.</summary>
+    public async Task<AttemptVerdict> ReviewAsync(
+        string device,
+        AttemptVerdict verdict,
+        CancellationToken cancellationToken
+    )
+    {
+        var isReported = DeviceErrors.Matches(verdict.Outcome, verdict.Error);
+        var isSuspect =
+            verdict.Outcome
+            is AttemptOutcome.Error
+                or AttemptOutcome.Crashed
+                or AttemptOutcome.Hung;
+        if (!IsGpu(device) || !(isReported || isSuspect))
+            return verdict;
+
+        return await ProbeAsync(device, cancellationToken) is { } problem && !isReported
+            ? AttemptVerdict.DeviceError($"{problem} {verdict.Error}")
+            : verdict;
+    }
+
+    /// <summary>Awaits a task's worker, and probes its device if the worker fails.</summary>
+    /// <exception cref="DeviceFailureException">The worker reported a device error, or the probe failed.</exception>
+    public async Task<T> GuardAsync<T>(string device, Task<T> worker, CancellationToken stop)
+    {
+        try
+        {
+            return await worker;
+        }
+        catch (Exception error)
+            when (IsGpu(device)
+                && !stop.IsCancellationRequested
+                && error is not InvalidInputException
+            )
+        {
+            if (
+                await ProbeAsync(device, stop) is { } problem
+                && error is not DeviceFailureException
+            )
+                throw new DeviceFailureException($"{problem} {error.Message}", error);
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (!_isStarting)
+            return;
+
+        await ProbeAllAsync(devices.Where(IsGpu), stoppingToken);
+        _isStarting = false;
+        Changed?.Invoke(this, EventArgs.Empty);
+
+        var period = TimeSpan.FromSeconds(options.Value.DeviceProbeSeconds);
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            await Task.Delay(period, time, stoppingToken);
+            await ProbeAllAsync(_problems.Keys, stoppingToken);
+        }
+    }
+
+    private Task<string?[]> ProbeAllAsync(
+        IEnumerable<string> gpus,
+        CancellationToken cancellationToken
+    ) => Task.WhenAll(gpus.Select(gpu => ProbeAsync(gpu, cancellationToken)));
+
+    /// <summary>Probes a device and records the result. Returns its problem, or null if it is available.</summary>
+    private async Task<string?> ProbeAsync(string device, CancellationToken cancellationToken)
+    {
+        var slot = $"{silo}/{device}";
+        var problem = (await probe.ProbeAsync(device, cancellationToken)).Error;
+        if (problem is null)
+        {
+            if (_problems.TryRemove(device, out _))
+                LogAvailable(slot);
+        }
+        else
+        {
+            if (!_problems.ContainsKey(device))
+                LogUnavailable(slot, problem);
+            _problems[device] = problem;
+        }
+
+        SiloTelemetry.SlotUnavailable.Record(
+            problem is null ? 0 : 1,
+            new KeyValuePair<string, object?>("silo", silo),
+            new KeyValuePair<string, object?>("slot", slot)
+        );
+        Changed?.Invoke(this, EventArgs.Empty);
+        return problem;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Slot {Slot} is unavailable and accepts no tasks: {Reason}")]
+    private partial void LogUnavailable(string slot, string reason);
+
+    [LoggerMessage(LogLevel.Information, "Slot {Slot} is available again")]
+    private partial void LogAvailable(string slot);
+}

@@ -1,0 +1,12 @@
+namespace OrleansMl.Hosting.Training;
+
+/// <summary>Starts worker processes.</summary>
+internal interface IWorkerLauncher
+{
+    /// <summary>Whether this machine has the worker program. It comes in a package of its own, which may be installed while the silo runs.</summary>
+    bool IsInstalled { get; }
+
+    /// <summary>Starts a worker that connects to the socket.</summary>
+    /// <exception cref="InvalidOperationException">The program can't be started; the message names it.</exception>
+    WorkerProcess Start(string socketPath, int threads);
+}

@@ -1,0 +1,112 @@
+using System.Text;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Contracts.Trust;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Training.Online;
+using OrleansMl.Core.Training.Workers;
+
+namespace OrleansMl.Hosting.Training;
+
+/// <summary>An attempt that learns from a topic: reads its events for the worker, and registers the versions that it makes on the way.</summary>
+internal sealed partial class OnlineRun(
+    SupervisorServices services,
+    IEventLog log,
+    AttemptReporter reporter,
+    AttemptAssignment assignment
+) : WorkerPartner(services, assignment)
+{
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How long a worker waits for the first event before it hears that there is none: it may have to hand over.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    private readonly ILogger _logger = services.Logger;
+
+    /// <inheritdoc/>
+    protected override bool IsForMe(WorkerMessage message) =>
+        message is EventsRequested or VersionExported;
+
+    /// <summary>A topic that was deleted or made anew does not come back.</summary>
+    protected override AttemptOutcome OutcomeOf(Exception error) =>
+        error is NotFoundException or InvalidInputException or AccessRefusedException
+            ? AttemptOutcome.InvalidInput
+            : base.OutcomeOf(error);
+
+    /// <inheritdoc/>
+    protected override async Task AnswerAsync(
+        WorkerMessage message,
+        WorkerChannel channel,
+        CancellationToken cancellationToken
+    )
+    {
+        if (message is VersionExported made)
+        {
+            await PublishAsync(made, cancellationToken);
+            await channel.SendAsync(new VersionRegistered(), cancellationToken);
+            return;
+        }
+        await channel.SendAsync(
+            new EventsDelivered
+            {
+                Events = await ReadAsync((EventsRequested)message, cancellationToken),
+            },
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private async Task<TrainingEventBatch> ReadAsync(
+        EventsRequested wanted,
+        CancellationToken cancellationToken
+    )
+    {
+        var topic = Assignment.Spec.Topic!;
+        var from = TopicPosition.TryParse(wanted.Position, out var position)
+            ? position
+            : await log.ResolveAsync(topic, wanted.Position, cancellationToken);
+        var began = Services.Time.GetTimestamp();
+        while (true)
+        {
+            Services.Projects.Require(
+                Assignment.Run.Value,
+                ResourceUse.Read(ResourceKind.Topic, topic)
+            );
+            var (events, next) = await log.ReadAsync(topic, from, wanted.Most, cancellationToken);
+            if (events.Count > 0 || Services.Time.GetElapsedTime(began) >= Patience)
+                return new TrainingEventBatch(
+                    [.. events.Select(e => Encoding.UTF8.GetString(e.Message.Data.Span))],
+                    $"{next}",
+                    next.Next.Sum() - from.Next.Sum() - events.Count
+                );
+            await Task.Delay(LookAgain, Services.Time, cancellationToken);
+        }
+    }
+
+    private async Task PublishAsync(VersionExported made, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Services.ModelCheck.VerifyAsync(made.Outcome, cancellationToken);
+            await reporter.PublishAsync(made.Outcome, cancellationToken);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The next version comes; the training goes on.
+            LogUnpublished(e, Assignment.Run, made.Outcome.Progress!.Step);
+        }
+        finally
+        {
+            Directory.Delete(Path.GetDirectoryName(made.Outcome.OnnxPath)!, recursive: true);
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Run {Run}: the model version trained on {Events} events could not be registered"
+    )]
+    private partial void LogUnpublished(Exception exception, TrainingRunId run, long events);
+}

@@ -1,0 +1,149 @@
+using Microsoft.Extensions.Options;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Events;
+using OrleansMl.Core.Federated.Packaging;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Reports;
+using OrleansMl.Core.Screening;
+using OrleansMl.Core.Search;
+using OrleansMl.Core.Security;
+using OrleansMl.Core.Training;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Hosting.Training.Devices;
+using OrleansMl.Services.Erasure;
+using OrleansMl.Services.Federated.Packaging;
+using OrleansMl.Services.Screening;
+using OrleansMl.Services.Training.Distributed;
+using OrleansMl.Services.Work;
+using OrleansMl.Storage.Artifacts;
+
+namespace OrleansMl.Hosting.Training;
+
+/// <summary>Registers this silo's compute slots.</summary>
+internal static class SupervisionServiceCollectionExtensions
+{
+    /// <summary>Adds the supervisor; with the role train it has the configured slots. All the silo's slots are reported, and what works on them is handed over when the silo leaves.</summary>
+    public static IServiceCollection AddWorkerSupervision(
+        this IServiceCollection services,
+        SiloConfiguration configuration,
+        DataDirectory data
+    )
+    {
+        var silo = configuration.Silo;
+        var workers = configuration.Workers;
+        var trains = silo.Roles.Contains(SiloRoles.Train);
+        var devices = silo.TrainingDevices();
+        workers.MemoryLimitBytes ??= MemoryShares.Of(silo).Worker;
+        services.AddSingleton(Options.Create(workers));
+        services.AddSingleton<IWorkerLauncher, WorkerLauncher>();
+        services.AddSingleton<IDeviceProbe, WorkerDeviceProbe>();
+        services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<DeviceMonitor>(provider, silo.Name, devices)
+        );
+        services.AddHostedService(provider => provider.GetRequiredService<DeviceMonitor>());
+        services.AddSingleton<ITrainingRuns, ClusterTrainingRuns>();
+        services.AddSingleton<ITrainedModelCheck, GoldenModelCheck>();
+        services.AddSingleton(_ => new WorkerDirectories(data.Path));
+        services.AddSingleton(provider => new EmbeddingFolder(
+            provider.GetRequiredService<WorkerDirectories>().Embeddings
+        ));
+        services.AddSingleton(provider => new SiloDisks(
+            PlacesOf(configuration, provider.GetRequiredService<WorkerDirectories>(), data),
+            silo.MinFreeBytes,
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ILogger<SiloDisks>>()
+        ));
+        services.AddHostedService(provider => provider.GetRequiredService<SiloDisks>());
+        services.AddSingleton(provider => new SupervisorServices(
+            workers,
+            provider.GetRequiredService<WorkerDirectories>(),
+            workers.MemoryLimitBytes.Value,
+            provider.GetRequiredService<IWorkerLauncher>(),
+            provider.GetRequiredService<ITrainingRuns>(),
+            provider.GetRequiredService<ITrainedModelCheck>(),
+            provider.GetRequiredService<IArtifactStore>(),
+            provider.GetRequiredService<ILocalArtifacts>(),
+            provider.GetRequiredService<SiloDisks>(),
+            provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<ILogger<WorkerSupervisor>>()
+        )
+        {
+            Cores = Math.Max(1, Environment.ProcessorCount / Math.Max(1, devices.Count)),
+            Devices = provider.GetRequiredService<DeviceMonitor>(),
+            Warm = provider.GetRequiredService<WarmWorkers>(),
+            Grains = provider.GetRequiredService<IGrainFactory>(),
+            Events = provider.GetRequiredService<IEventLog>(),
+            Projects = provider.GetRequiredService<IProjects>(),
+        });
+        services.AddWork<SharedPartWork>(
+            SharedPart.Kind,
+            options =>
+            {
+                // They take the slots that trainings take.
+                options.Slots = _ => 0;
+                options.KeepFor = TimeSpan.FromHours(1);
+            }
+        );
+        services.AddWork<AnalysisWork>(AnalysisDocument.Kind, options => options.Slots = _ => 0);
+        services.AddSingleton<PackageStarts>();
+        services.AddSingleton<IDevicePackages, DevicePackages>();
+        services.AddWork<PackageWork>(PackageRequest.Kind, options => options.Slots = _ => 0);
+        services.AddSingleton<CleanedDatasets>();
+        services.AddWork<ScreeningJobWork>(ScreeningJob.Kind, options => options.Slots = _ => 0);
+        services.AddWork<ScreeningWork>(
+            ScreeningDocument.Kind,
+            options =>
+            {
+                options.WaitsForComputeSlots = true;
+                options.Slots = _ => trains ? 4 : 0;
+            }
+        );
+        var trials = TrialSlots.Of(silo);
+        services.AddSingleton(trials);
+        services.AddSingleton<WarmWorkers>();
+        services.AddWork<TrialWork>(
+            TrialDocument.Kind,
+            options =>
+            {
+                options.Slots = _ => trials.Spare;
+                options.QueueLimit = 10_000;
+                options.Version = 2;
+            }
+        );
+        services.AddSingleton(provider => new WorkerSupervisor(
+            provider.GetRequiredService<SupervisorServices>(),
+            silo.Name,
+            devices
+        ));
+        if (trains)
+            services.AddSingleton<IWorkerSupervisor>(provider =>
+                provider.GetRequiredService<WorkerSupervisor>()
+            );
+        services.AddSingleton<SlotHeartbeat>();
+        services.AddHostedService(provider => provider.GetRequiredService<SlotHeartbeat>());
+        services.AddHostedService<WorkerDrain>();
+        return services;
+    }
+
+    private static DiskPlace[] PlacesOf(
+        SiloConfiguration configuration,
+        WorkerDirectories directories,
+        DataDirectory data
+    )
+    {
+        var artifacts = configuration.Storage.Artifacts;
+        return
+        [
+            new("data", data.Path),
+            new("scratch", directories.Scratch),
+            new(
+                "artifacts",
+                Path.GetFullPath(
+                    artifacts.Kind == ArtifactKind.Local ? artifacts.Path : artifacts.CachePath
+                )
+            ),
+            new("uploads", Path.GetFullPath(configuration.Gateway.SpoolDirectory)),
+            new("temporary", Path.GetTempPath()),
+        ];
+    }
+}

@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Microsoft.Extensions.Options;
+using OrleansMl.Hosting.Operations;
+
+namespace OrleansMl.Hosting.Training;
+
+/// <summary>Starts the installed worker program with the environment that training needs.</summary>
+internal sealed partial class WorkerLauncher(
+    IOptions<WorkerOptions> options,
+    ILogger<WorkerLauncher> logger
+) : IWorkerLauncher
+{
+    /// <inheritdoc/>
+    public bool IsInstalled =>
+        options.Value.Path is not null || WorkerLocation.IsInstalled(AppContext.BaseDirectory);
+
+    /// <inheritdoc/>
+    public WorkerProcess Start(string socketPath, int threads) =>
+        WorkerProcess.Start(
+            StartInfo(options.Value, threads, "--socket", socketPath),
+            options.Value.LogTailLines,
+            line => LogLine(line)
+        );
+
+    /// <summary>Returns the command line and environment of a worker.</summary>
+    /// <exception cref="InvalidOperationException">The worker program is missing.</exception>
+    internal static ProcessStartInfo StartInfo(
+        WorkerOptions options,
+        int threads,
+        params string[] arguments
+    )
+    {
+        var program = WorkerLocation.Find(options.Path, AppContext.BaseDirectory);
+        var start = new ProcessStartInfo();
+        if (program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
+        {
+            start.FileName = WorkerLocation.FindDotnet();
+            start.ArgumentList.Add(program);
+        }
+        else
+        {
+            start.FileName = program;
+        }
+        foreach (var argument in arguments)
+            start.ArgumentList.Add(argument);
+        SetEnvironment(start.Environment, threads, options.MemoryLimitBytes);
+        return start;
+    }
+
+    /// <summary>Sets what must stand in the environment before native libraries load, and takes the silo's secrets out.</summary>
+    internal static void SetEnvironment(
+        IDictionary<string, string?> environment,
+        int threads,
+        long? memoryLimit
+    )
+    {
+        foreach (var name in environment.Keys.ToArray())
+        {
+            if (
+                name.StartsWith("OML_", StringComparison.OrdinalIgnoreCase)
+                || name.StartsWith("AWS_", StringComparison.OrdinalIgnoreCase)
+                || name.StartsWith("OTEL_", StringComparison.OrdinalIgnoreCase)
+            )
+                environment.Remove(name);
+        }
+        var count = threads.ToString(CultureInfo.InvariantCulture);
+        environment["OMP_NUM_THREADS"] = count;
+        environment["MKL_NUM_THREADS"] = count;
+        // Barriers that spin took 39 s in place of 0.5 s on a crowded machine.
+        environment["OMP_WAIT_POLICY"] = "passive";
+        // Some microseconds of it cost nobody anything, and trees learn with them in two thirds of the time.
+        environment["GOMP_SPINCOUNT"] = "3000";
+        // Activations are large and short-lived: returning them to the kernel after each step costs a third of the speed.
+        environment["MALLOC_MMAP_THRESHOLD_"] = "1000000000";
+        environment["MALLOC_TRIM_THRESHOLD_"] = "1000000000";
+        // By default the runtime optimizes whatever is called 30 times, which takes more CPU time than most trials. The value is hexadecimal.
+        environment.TryAdd("DOTNET_TC_CallCountThreshold", "400");
+        // Else it would take the whole machine's or container's memory for its own when it judges what it can load.
+        if (memoryLimit is { } bytes)
+            environment["DOTNET_GCHeapHardLimit"] = bytes.ToString(
+                "x",
+                CultureInfo.InvariantCulture
+            );
+        // The worker turns TF32 off, and these two variables could otherwise turn it on again.
+        environment["NVIDIA_TF32_OVERRIDE"] = "0";
+        environment.Remove("TORCH_ALLOW_TF32_CUBLAS_OVERRIDE");
+        environment["ORT_DISABLE_TELEMETRY"] = "1";
+        environment["DOTNET_NOLOGO"] = "1";
+    }
+
+    [LoggerMessage(LogLevel.Debug, "Worker: {Line}")]
+    private partial void LogLine(string line);
+}

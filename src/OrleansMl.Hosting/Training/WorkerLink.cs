@@ -1,0 +1,107 @@
+using System.Net.Sockets;
+using OrleansMl.Core.Training.Workers;
+using OrleansMl.Hosting.Operations;
+
+namespace OrleansMl.Hosting.Training;
+
+/// <summary>The silo's end of one worker's socket: listens on a path that only this user can reach, and takes one connection per job.</summary>
+internal sealed class WorkerLink : IDisposable
+{
+    private readonly Socket _listener = new(
+        AddressFamily.Unix,
+        SocketType.Stream,
+        ProtocolType.Unspecified
+    );
+    private WorkerChannel? _channel;
+
+    /// <summary>Listens on the path.</summary>
+    public WorkerLink(string path)
+    {
+        Path = path;
+        try
+        {
+            _listener.Bind(new UnixDomainSocketEndPoint(path));
+            _listener.Listen(1);
+        }
+        catch
+        {
+            _listener.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Where it listens.</summary>
+    public string Path { get; }
+
+    /// <summary>The connection.</summary>
+    public WorkerChannel Channel =>
+        _channel ?? throw new InvalidOperationException("No worker has connected yet.");
+
+    /// <summary>Waits for the worker and exchanges hellos.</summary>
+    /// <exception cref="WorkerProtocolException">What connected is no worker of this version.</exception>
+    public async Task ConnectAsync(SiloHello hello, CancellationToken cancellationToken)
+    {
+        var socket = await _listener.AcceptAsync(cancellationToken);
+        _channel?.Dispose();
+        _channel = new WorkerChannel(new NetworkStream(socket, ownsSocket: true));
+        await _channel.SendAsync(hello, cancellationToken);
+        if (await _channel.ReceiveAsync(cancellationToken) is not WorkerHello answer)
+            throw new WorkerProtocolException(
+                "The worker's first message was not the expected hello message."
+            );
+        if (answer.Version != WorkerProtocol.Version)
+            throw new WorkerProtocolException(
+                $"The worker uses protocol version {answer.Version}, but this silo uses {WorkerProtocol.Version}: install both from the same release."
+            );
+    }
+
+    /// <summary>Waits until the worker that was just started connects.</summary>
+    /// <param name="process">The worker.</param>
+    /// <param name="options">How long it may take.</param>
+    /// <param name="kill">Ends the wait.</param>
+    /// <exception cref="InvalidOperationException">It ended before.</exception>
+    /// <exception cref="TimeoutException">It took too long.</exception>
+    public async Task ConnectAsync(
+        WorkerProcess process,
+        WorkerOptions options,
+        CancellationToken kill
+    )
+    {
+        var hello = new SiloHello
+        {
+            Version = WorkerProtocol.Version,
+            PingTimeoutSeconds = options.PingTimeoutSeconds,
+            HeartbeatSeconds = options.HeartbeatSeconds,
+            ProgressSeconds = options.ProgressSeconds,
+        };
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(kill);
+        limit.CancelAfter(TimeSpan.FromSeconds(options.StartTimeoutSeconds));
+        var connected = ConnectAsync(hello, limit.Token);
+        if (await Task.WhenAny(connected, process.Exited) != connected)
+        {
+            await limit.CancelAsync();
+            throw new InvalidOperationException(
+                $"The worker process {process.ExitDescription} before it connected."
+            );
+        }
+        try
+        {
+            await connected;
+        }
+        catch (OperationCanceledException e) when (!kill.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                $"The worker process did not connect within {options.StartTimeoutSeconds} s (Workers:StartTimeoutSeconds).",
+                e
+            );
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _channel?.Dispose();
+        _listener.Dispose();
+        File.Delete(Path);
+    }
+}
