@@ -6,11 +6,12 @@ using OrleansMl.Core.Tests.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Federated.Configuration;
 
-/// <summary>What docs/guides/federated/README.md and the examples show is what the configuration takes.</summary>
+/// <summary>The job definitions in the federated guides and examples are valid.</summary>
 public sealed partial class ConceptsPageTests
 {
-    private static readonly string Page = File.ReadAllText(
-        RepositoryFiles.PathOf("docs", "guides", "federated", "README.md")
+    private static readonly string Page = string.Concat(
+        File.ReadAllText(RepositoryFiles.PathOf("docs", "guides", "federated", "README.md")),
+        File.ReadAllText(RepositoryFiles.PathOf("docs", "guides", "federated", "security.md"))
     );
 
     public static TheoryData<string> Examples =>
