@@ -5,11 +5,15 @@ namespace OrleansMl.Architecture.Tests;
 /// <summary>The projects and what each may refer to. Silo, Worker, Client and Cli are roots: nothing refers to them but each other's rows here.</summary>
 internal static class House
 {
+    /// <summary>Every project that references Core may also use this one.</summary>
+    private const string Platform = "OrleansMl.Platform";
+
     /// <summary>Project to the projects that it may name.</summary>
     public static IReadOnlyDictionary<string, string[]> Allowed { get; } =
         new Dictionary<string, string[]>
         {
             ["OrleansMl.Contracts"] = [],
+            [Platform] = [],
             ["OrleansMl.Updates"] = ["OrleansMl.Contracts"],
             ["OrleansMl.Core"] = ["OrleansMl.Contracts", "OrleansMl.Updates"],
             ["OrleansMl.Services"] = ["OrleansMl.Contracts", "OrleansMl.Updates", "OrleansMl.Core"],
@@ -150,7 +154,9 @@ internal static class House
 
     /// <summary>References among our own that the table doesn't allow.</summary>
     public static IEnumerable<string> Unallowed(string project, IEnumerable<string> references) =>
-        references.Where(r => Allowed.ContainsKey(r) && !Allowed[project].Contains(r));
+        references.Where(r =>
+            r != Platform && Allowed.ContainsKey(r) && !Allowed[project].Contains(r)
+        );
 
     /// <summary>References to packages that belong to another project.</summary>
     public static IEnumerable<string> NotOwned(string project, IEnumerable<string> references) =>
