@@ -72,7 +72,9 @@ internal static class SiloServices
         services.AddOrleansMlDeletion();
         var nats = new NatsOptions();
         configuration.Fill(NatsOptions.Section, nats);
-        services.AddOrleansMlBridges(nats);
+        var kafka = new KafkaOptions();
+        configuration.Fill(KafkaOptions.Section, kafka);
+        services.AddOrleansMlBridges(nats, kafka);
         AddRoles(services, configuration);
     }
 

@@ -125,6 +125,7 @@ internal static class House
             ["ParquetSharp"] = ["OrleansMl.Data"],
             ["Npgsql"] = ["OrleansMl.Storage"],
             ["Microsoft.Data.Sqlite"] = ["OrleansMl.Storage"],
+            ["Confluent.Kafka"] = ["OrleansMl.Bridges"],
             ["NATS"] = ["OrleansMl.Bridges"],
             ["Microsoft.AspNetCore.Components"] = ["OrleansMl.Console"],
             ["AWSSDK"] = ["OrleansMl.Storage"],

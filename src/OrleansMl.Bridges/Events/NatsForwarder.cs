@@ -15,17 +15,8 @@ namespace OrleansMl.Bridges.Events;
 /// </summary>
 internal sealed class NatsForwarder : IEventHandler
 {
-    /// <summary>Header of an event's id in its topic.</summary>
-    public const string EventIdHeader = "Oml-Id";
-
-    /// <summary>Header of the topic that an event was forwarded from.</summary>
-    public const string TopicHeader = "Oml-Topic";
-
     /// <summary>Header of an event's key.</summary>
     public const string KeyHeader = "Oml-Key";
-
-    /// <summary>Header of an event's type.</summary>
-    public const string TypeHeader = "Oml-Type";
 
     /// <summary>Header that says that the values of the others are percent-encoded: a header takes no other than plain characters.</summary>
     public const string EncodedHeader = "Oml-Encoded";
@@ -143,15 +134,15 @@ internal sealed class NatsForwarder : IEventHandler
         var headers = new NatsHeaders
         {
             [IdHeader] = qualifiedId ?? eventId,
-            [EventIdHeader] = eventId,
+            [BridgedEvents.EventIdHeader] = eventId,
             [EncodedHeader] = "1",
         };
         if (qualifiedId is not null)
-            headers[TopicHeader] = route.Topic;
+            headers[BridgedEvents.TopicHeader] = route.Topic;
         if (message.Key is not null)
             headers[KeyHeader] = Uri.EscapeDataString(message.Key);
         if (message.Type.Length > 0)
-            headers[TypeHeader] = Uri.EscapeDataString(message.Type);
+            headers[BridgedEvents.TypeHeader] = Uri.EscapeDataString(message.Type);
         // Of the whole message; the server ends connections that send more.
         var limit = _link.JetStream.Connection.ServerInfo?.MaxPayload ?? 0;
         var bytes =

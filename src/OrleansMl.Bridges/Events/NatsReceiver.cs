@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
@@ -24,10 +21,12 @@ internal sealed partial class NatsReceiver(
     IEventPublisher publisher,
     TimeProvider time,
     ILogger logger
-)
+) : IBridgeReceiver
 {
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
+
+    private readonly BridgeInbox _inbox = new(route.Topic, groups, logger);
 
     // JetStream numbers its deliveries: this is the last that was stored or waited for.
     private long _delivery = -1;
@@ -95,7 +94,7 @@ internal sealed partial class NatsReceiver(
             return false;
         var batch = await groups.FetchAsync(lease, 1, cancellationToken);
         foreach (var letter in batch.Retried)
-            await RetryAsync(lease, batch.Position, letter, cancellationToken);
+            await _inbox.RetryAsync(lease, batch.Position, letter, cancellationToken);
         await ReceiveAsync(consumer, lease, made, batch.Position, cancellationToken);
         return true;
     }
@@ -128,7 +127,7 @@ internal sealed partial class NatsReceiver(
         if (fresh.Count > 0)
         {
             await publisher.EnsureTopicAsync(route.Topic, TopicSpec.Default, cancellationToken);
-            await CommitAsync(
+            await _inbox.CommitAsync(
                 lease,
                 position,
                 [.. fresh.Select(message => Event(message, made))],
@@ -138,84 +137,6 @@ internal sealed partial class NatsReceiver(
         _delivery = delivery;
         foreach (var message in messages)
             await message.AckAsync(cancellationToken: cancellationToken);
-    }
-
-    /// <summary>Of what the topic can never take, for its size, each is a dead letter of the bridge; the others are not to suffer for it.</summary>
-    private async Task CommitAsync(
-        PartitionLease lease,
-        long position,
-        IReadOnlyList<LoggedEvent> events,
-        CancellationToken cancellationToken
-    )
-    {
-        var next = events[^1].Position + 1;
-        try
-        {
-            await groups.CommitAsync(
-                lease,
-                new EventCommit(position, next)
-                {
-                    OutputTopic = route.Topic,
-                    Outputs = [.. events.Select(e => e.Message)],
-                },
-                cancellationToken
-            );
-        }
-        catch (InvalidInputException) when (events.Count > 1)
-        {
-            foreach (var e in events)
-            {
-                await CommitAsync(lease, position, [e], cancellationToken);
-                position = e.Position + 1;
-            }
-        }
-        catch (InvalidInputException e)
-        {
-            LogDead(logger, e, route.Name, lease.Group.Topic, events[0].Position);
-            await groups.CommitAsync(
-                lease,
-                new EventCommit(position, next)
-                {
-                    Dead = [new FailedEvent(events[0], 1, e.Message)],
-                },
-                cancellationToken
-            );
-        }
-    }
-
-    /// <summary>What someone wants to have tried again, after the topic's limit was raised.</summary>
-    private async Task RetryAsync(
-        PartitionLease lease,
-        long position,
-        LoggedEvent letter,
-        CancellationToken cancellationToken
-    )
-    {
-        var commit = new EventCommit(position, position);
-        try
-        {
-            await groups.CommitAsync(
-                lease,
-                commit with
-                {
-                    OutputTopic = route.Topic,
-                    Outputs = [letter.Message],
-                    Retried = [letter.Position],
-                },
-                cancellationToken
-            );
-        }
-        catch (InvalidInputException e)
-        {
-            await groups.CommitAsync(
-                lease,
-                commit with
-                {
-                    Dead = [new FailedEvent(letter, 2, e.Message)],
-                },
-                cancellationToken
-            );
-        }
     }
 
     private static long Sequence(INatsJSMsg<byte[]> message) =>
@@ -233,19 +154,19 @@ internal sealed partial class NatsReceiver(
             ?? $"{message.Metadata!.Value.Stream}:{made}:{Sequence(message)}";
         return new EventMessage
         {
-            Id = Fit(id),
-            Key = Fit(Header(message, NatsForwarder.KeyHeader) ?? message.Subject),
-            Type = Fit(Header(message, NatsForwarder.TypeHeader) ?? message.Subject),
+            Id = BridgedEvents.Fit(id),
+            Key = BridgedEvents.Fit(Header(message, NatsForwarder.KeyHeader) ?? message.Subject),
+            Type = BridgedEvents.Fit(Header(message, BridgedEvents.TypeHeader) ?? message.Subject),
             Data = data,
-            IsJson = IsJson(data),
+            IsJson = BridgedEvents.IsJson(data),
         };
     }
 
     /// <summary>Returns the event id of a message that a bridge has published; null for any other message.</summary>
     private string? ForwardedId(INatsJSMsg<byte[]> message) =>
-        Header(message, NatsForwarder.EventIdHeader) is { } id
-        && Header(message, NatsForwarder.TopicHeader) is { } topic
-            ? NatsEventIds.EventId(id, topic, route.Topic)
+        Header(message, BridgedEvents.EventIdHeader) is { } id
+        && Header(message, BridgedEvents.TopicHeader) is { } topic
+            ? BridgedEvents.EventId(id, topic, route.Topic)
             : null;
 
     private static string? Header(INatsJSMsg<byte[]> message, string name) =>
@@ -256,39 +177,6 @@ internal sealed partial class NatsReceiver(
                 ? Uri.UnescapeDataString(value)
                 : value
             : null;
-
-    private static string Fit(string text) =>
-        text.Length <= EventMessage.MaxTextLength
-            ? text
-            : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-
-    private static bool IsJson(byte[] data)
-    {
-        try
-        {
-            var reader = new Utf8JsonReader(data, new JsonReaderOptions { MaxDepth = 64 });
-            while (reader.Read())
-                continue;
-            return data.Length > 0;
-        }
-        catch (JsonException)
-        {
-            // Any other bytes.
-            return false;
-        }
-    }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "Bridge {Bridge} could not import the message with sequence number {Sequence}. The message is now a dead letter of topic {Source}."
-    )]
-    private static partial void LogDead(
-        ILogger logger,
-        Exception error,
-        string bridge,
-        string source,
-        long sequence
-    );
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -75,6 +75,7 @@ internal static class ConfigurationSections
         (WatchOptions.Section, () => new WatchOptions()),
         (HistoryOptions.Section, () => new HistoryOptions()),
         (ExplanationOptions.Section, () => new ExplanationOptions()),
+        (KafkaOptions.Section, () => new KafkaOptions()),
         (NatsOptions.Section, () => new NatsOptions()),
         (EventConsumerOptions.Section, () => new EventConsumerOptions()),
         (RoutingOptions.Section, () => new RoutingOptions()),

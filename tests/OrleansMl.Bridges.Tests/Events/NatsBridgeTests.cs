@@ -365,11 +365,11 @@ public sealed class NatsBridgeTests : IAsyncLifetime
     [Fact]
     public void An_event_that_is_forwarded_through_several_topics_returns_with_its_original_id()
     {
-        var second = NatsEventIds.EventId("x:1", "a", "b");
-        var third = NatsEventIds.EventId(second, "b", "c");
+        var second = BridgedEvents.EventId("x:1", "a", "b");
+        var third = BridgedEvents.EventId(second, "b", "c");
 
-        Assert.Equal("x:1", NatsEventIds.EventId(third, "c", "a"));
-        Assert.Equal(second, NatsEventIds.EventId(third, "c", "b"));
+        Assert.Equal("x:1", BridgedEvents.EventId(third, "c", "a"));
+        Assert.Equal(second, BridgedEvents.EventId(third, "c", "b"));
     }
 
     [Theory]

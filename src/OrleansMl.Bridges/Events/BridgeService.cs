@@ -5,49 +5,33 @@ using OrleansMl.Core.Events;
 
 namespace OrleansMl.Bridges.Events;
 
-/// <summary>Runs this silo's bridges: makes the groups of the outgoing ones, which the silo's consumers then serve, and receives for the incoming ones.</summary>
-internal sealed partial class NatsBridges(
-    NatsOptions options,
-    NatsLink link,
+/// <summary>Runs the incoming bridges, and creates the consumer groups of the outgoing ones, which the silo's event consumers then serve.</summary>
+internal sealed partial class BridgeService(
+    IReadOnlyList<GroupId> outgoing,
+    IEnumerable<IBridgeReceiver> incoming,
     IConsumerGroups groups,
     IEventPublisher publisher,
     TimeProvider time,
-    ILogger<NatsBridges> logger
+    ILogger<BridgeService> logger
 ) : BackgroundService
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
 
-    // Each start of a process is another member: it never takes up what one before it had in hand.
-    private readonly string _member = $"{Environment.MachineName}/{Guid.NewGuid():N}";
-
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll([
-            .. options.Outgoing.Select(pair =>
-                DefineAsync(NatsRoute.ParseOutgoing(pair.Key, pair.Value)!, stoppingToken)
-            ),
-            .. options.Incoming.Select(pair =>
-                new NatsReceiver(
-                    NatsRoute.ParseIncoming(pair.Key, pair.Value)!,
-                    _member,
-                    link,
-                    options,
-                    groups,
-                    publisher,
-                    time,
-                    logger
-                ).RunAsync(stoppingToken)
-            ),
+            .. outgoing.Select(group => DefineAsync(group, stoppingToken)),
+            .. incoming.Select(receiver => receiver.RunAsync(stoppingToken)),
         ]);
 
-    private async Task DefineAsync(NatsRoute route, CancellationToken cancellationToken)
+    private async Task DefineAsync(GroupId group, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                await publisher.EnsureTopicAsync(route.Topic, TopicSpec.Default, cancellationToken);
+                await publisher.EnsureTopicAsync(group.Topic, TopicSpec.Default, cancellationToken);
                 await groups.PutAsync(
-                    new GroupId(route.Topic, route.Name),
+                    group,
                     new GroupDocument(GroupKind.Bridge, new ConsumerGroupSpec()),
                     cancellationToken
                 );
@@ -55,7 +39,7 @@ internal sealed partial class NatsBridges(
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {
-                LogFailed(logger, e, route.Name, RetryAfter);
+                LogFailed(logger, e, group.Name, RetryAfter);
                 await Task.Delay(RetryAfter, time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

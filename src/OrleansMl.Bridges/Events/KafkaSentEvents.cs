@@ -1,0 +1,144 @@
+using Confluent.Kafka;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Events;
+
+namespace OrleansMl.Bridges.Events;
+
+/// <summary>Finds the events that reached Kafka although their position was not committed. Kafka deduplicates only the retries of one producer.</summary>
+internal sealed partial class KafkaSentEvents(
+    KafkaLink link,
+    KafkaOptions options,
+    TimeProvider time,
+    ILogger<KafkaSentEvents> logger
+)
+{
+    private const int MaxMessages = 50_000;
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(15);
+
+    /// <summary>Returns the recent message IDs of the partition that <paramref name="first"/> belongs to.</summary>
+    public async Task<HashSet<string>> FindAsync(
+        KafkaRoute route,
+        LoggedEvent first,
+        CancellationToken cancellationToken
+    )
+    {
+        var topic = await link.DescribeAsync(route.KafkaTopic, cancellationToken);
+        try
+        {
+            return await KafkaLink.RunBlockingAsync(
+                () => Search(route, first, topic.Partitions.Count, cancellationToken),
+                cancellationToken
+            );
+        }
+        catch (KafkaException error)
+            when (error.Error.Code
+                    is ErrorCode.TopicAuthorizationFailed
+                        or ErrorCode.GroupAuthorizationFailed
+            )
+        {
+            LogIncomplete(logger, route.Name, error.Message);
+            return [];
+        }
+    }
+
+    private HashSet<string> Search(
+        KafkaRoute route,
+        LoggedEvent first,
+        int partitions,
+        CancellationToken cancellationToken
+    )
+    {
+        using var consumer = link.CreateConsumer(reportsEnd: true);
+        var ends = AssignTails(
+            consumer,
+            route.KafkaTopic,
+            partitions,
+            first.PublishedAt - ClockSkew
+        );
+        var prefix = KafkaMessages.MessageIdPrefix(route, first.Partition);
+        var started = time.GetTimestamp();
+
+        HashSet<string> ids = [];
+        while (ends.Count > 0 && time.GetElapsedTime(started) < MaxDuration)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var record =
+                consumer.Consume(KafkaLink.RequestTimeout)
+                ?? throw new UnavailableException(
+                    $"Kafka stopped responding while '{route.KafkaTopic}' was searched for previously published events."
+                );
+            if (
+                record.IsPartitionEOF
+                || record.Offset + 1 >= ends.GetValueOrDefault(record.Partition)
+            )
+                ends.Remove(record.Partition);
+
+            if (
+                !record.IsPartitionEOF
+                && KafkaMessages.Header(record.Message, KafkaMessages.MessageIdHeader) is { } id
+                && id.StartsWith(prefix, StringComparison.Ordinal)
+            )
+                ids.Add(id);
+        }
+
+        if (ends.Count > 0)
+            LogIncomplete(
+                logger,
+                route.Name,
+                $"The search took more than {MaxDuration.TotalSeconds} seconds."
+            );
+        return ids;
+    }
+
+    /// <returns>The end offset of each partition that has messages.</returns>
+    private Dictionary<int, long> AssignTails(
+        IConsumer<byte[]?, byte[]?> consumer,
+        string topic,
+        int partitions,
+        DateTimeOffset since
+    )
+    {
+        var recent = consumer.OffsetsForTimes(
+            Enumerable
+                .Range(0, partitions)
+                .Select(partition => new TopicPartitionTimestamp(
+                    topic,
+                    partition,
+                    new Timestamp(since)
+                )),
+            KafkaLink.RequestTimeout
+        );
+
+        Dictionary<int, long> ends = [];
+        List<TopicPartitionOffset> starts = [];
+        foreach (var partition in recent)
+        {
+            var stored = consumer.QueryWatermarkOffsets(
+                partition.TopicPartition,
+                KafkaLink.RequestTimeout
+            );
+            var (low, high) = (stored.Low.Value, stored.High.Value);
+            if (high <= low)
+                continue;
+
+            // The last batch is always read, in case a clock is wrong.
+            var newer = partition.Offset.IsSpecial ? 0 : high - partition.Offset.Value;
+            var count = Math.Max(options.BatchSize, Math.Min(newer, MaxMessages / partitions));
+            starts.Add(
+                new TopicPartitionOffset(partition.TopicPartition, Math.Max(low, high - count))
+            );
+            ends[partition.Partition] = high;
+        }
+
+        consumer.Assign(starts);
+        return ends;
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Bridge {Bridge} could not check which events Kafka already has, and may repeat one batch: {Reason}"
+    )]
+    private static partial void LogIncomplete(ILogger logger, string bridge, string reason);
+}
