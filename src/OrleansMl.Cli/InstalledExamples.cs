@@ -1,29 +1,37 @@
 namespace OrleansMl.Cli;
 
-/// <summary>The files that pages call <c>examples/…</c>. They are installed with the program, so that a page's commands run in any folder.</summary>
+/// <summary>Resolves <c>examples/…</c> to the files installed with the program, so that the manual's commands run in any folder.</summary>
 internal static class InstalledExamples
 {
-    private const string Folder = "examples";
+    private const string Prefix = "examples/";
 
-    /// <summary>The arguments; a file <c>examples/…</c> that isn't in the working directory is the installed one.</summary>
-    /// <param name="args">As typed.</param>
-    /// <param name="baseDirectory">The program's folder; the examples are in it, or beside it.</param>
-    public static IReadOnlyList<string> Place(IReadOnlyList<string> args, string baseDirectory) =>
+    /// <summary>Replaces each example path that does not exist in the working directory.</summary>
+    /// <param name="baseDirectory">The program's folder. The examples are in it or in its parent.</param>
+    public static IReadOnlyList<string> Resolve(IReadOnlyList<string> args, string baseDirectory) =>
         [
             .. args.Select(
-                (arg, i) => i > 0 && args[i - 1] == "--output" ? arg : Place(arg, baseDirectory)
+                (arg, i) => i > 0 && args[i - 1] == "--output" ? arg : Resolve(arg, baseDirectory)
             ),
         ];
 
-    private static string Place(string arg, string baseDirectory)
+    private static string Resolve(string arg, string baseDirectory)
     {
-        if (!arg.StartsWith($"{Folder}/", StringComparison.Ordinal) || File.Exists(arg))
+        if (!arg.StartsWith(Prefix, StringComparison.Ordinal) || File.Exists(arg))
             return arg;
-        string[] installed =
-        [
-            Path.GetFullPath(Path.Combine(baseDirectory, arg)),
-            Path.GetFullPath(Path.Combine(baseDirectory, "..", arg)),
-        ];
-        return installed.FirstOrDefault(File.Exists) ?? arg;
+
+        List<string> roots = [baseDirectory, Path.Combine(baseDirectory, "..")];
+        if (File.Exists("OrleansMl.sln"))
+            roots.Add(".");
+
+        // Releases up to 0.3.0 had no folder per task, and their paths keep working.
+        return roots
+                .Select(root => Path.GetFullPath(Path.Combine(root, Prefix)))
+                .Where(Directory.Exists)
+                .SelectMany(folder =>
+                    Directory.GetDirectories(folder).Order(StringComparer.Ordinal).Prepend(folder)
+                )
+                .Select(folder => Path.Combine(folder, arg[Prefix.Length..]))
+                .FirstOrDefault(File.Exists)
+            ?? arg;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
     public async Task<int> RunAsync(IReadOnlyList<string> args, CancellationToken cancellationToken)
     {
         var root = args is [var name, ..] ? BuildFor(name) : Build();
-        var result = root.Parse(InstalledExamples.Place(args, AppContext.BaseDirectory));
+        var result = root.Parse(InstalledExamples.Resolve(args, AppContext.BaseDirectory));
         if (result.Action is ParseErrorAction error)
             // The message alone: a screen of help would hide it.
             error.ShowHelp = false;
@@ -79,7 +79,7 @@ internal sealed class OmlProgram(CliEnvironment environment)
         root.Examples(
             "oml up                                        start a single-process cluster",
             "oml dataset import fashion *-ubyte.gz         import IDX, CSV, Excel, JSON or Parquet files",
-            "oml train examples/fashion-cnn.yaml --follow  train and watch",
+            "oml train examples/images/fashion-cnn.yaml --follow  train and watch",
             "oml predict fashion --images t10k-images-idx3-ubyte.gz --index 0"
         );
         var help = root.Options.OfType<HelpOption>().Single();

@@ -144,7 +144,7 @@ public sealed partial class OrleansClientTests(Packages packages) : IAsyncLifeti
     }
 
     private static string NewestLateShare(string carrier) =>
-        File.ReadLines(Path.Combine(SourceTree.Root, "examples/carriers.csv"))
+        File.ReadLines(Path.Combine(SourceTree.Root, "examples/features/carriers.csv"))
             .Select(line => line.Split(','))
             .Last(cells => cells[2] == carrier)[3]
             .TrimEnd('0');

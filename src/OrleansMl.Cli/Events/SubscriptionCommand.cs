@@ -28,7 +28,7 @@ internal static class SubscriptionCommand
             Seek(),
             Delete(),
         }.Examples(
-            "oml subscription set clicks score examples/events-subscription.yaml",
+            "oml subscription set clicks score examples/serving/events-subscription.yaml",
             "oml subscription show clicks score",
             "oml subscription seek clicks score 2026-03-01T00:00:00Z --recompute"
         );
@@ -38,7 +38,7 @@ internal static class SubscriptionCommand
         var (command, client) = Named(
             "set",
             "Create or update a subscription.",
-            " examples/events-subscription.yaml"
+            " examples/serving/events-subscription.yaml"
         );
         var file = command.Argument<string>(
             "FILE",

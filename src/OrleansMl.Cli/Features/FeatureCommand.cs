@@ -34,7 +34,7 @@ internal static class FeatureCommand
             Publish(),
             Delete(),
         }.Examples(
-            $"oml feature save {Example} examples/carriers.yaml",
+            $"oml feature save {Example} examples/features/carriers.yaml",
             $"oml feature read {Example} carrier=Kite",
             "oml feature ls late"
         );
@@ -47,7 +47,7 @@ internal static class FeatureCommand
             "FILE",
             "A YAML or JSON file that defines the view. Use '-' to read standard input."
         );
-        command.Examples($"oml feature save {Example} examples/carriers.yaml");
+        command.Examples($"oml feature save {Example} examples/features/carriers.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Features.SaveAsync(

@@ -64,7 +64,7 @@ internal static class FlCommand
                 "oml fl rm my-job"
             ),
         }.Examples(
-            "oml fl submit examples/federated-fashion.yaml --follow",
+            "oml fl submit examples/federated/federated-fashion.yaml --follow",
             "oml fl watch fashion-phones",
             "oml fl rounds fashion-phones --json"
         );

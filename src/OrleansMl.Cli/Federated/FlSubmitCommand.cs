@@ -21,7 +21,7 @@ internal static class FlSubmitCommand
         );
         follow.Aliases.Add("-f");
         command.Examples(
-            "oml fl submit examples/federated-fashion.yaml --follow",
+            "oml fl submit examples/federated/federated-fashion.yaml --follow",
             "sed 's/rounds: 50/rounds: 5/' phones.yaml | oml fl submit -"
         );
         return command.Runs(async session =>

@@ -5,7 +5,7 @@ using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Cli.Models;
 
-/// <summary>A serving policy in a file: JSON, one member a section, as in examples/serving-canary.json; or the body that the API takes, with it under <c>policy</c>.</summary>
+/// <summary>A serving policy in a file: JSON, one member a section, as in examples/serving/serving-canary.json; or the body that the API takes, with it under <c>policy</c>.</summary>
 internal static class PolicyFile
 {
     /// <summary>Reads one; <c>-</c> is standard input.</summary>
@@ -15,7 +15,7 @@ internal static class PolicyFile
         var text = await TextFiles.ReadAsync(session, path);
         return TextFiles.ReadJson(
             () => DocumentJson.Read<ServingPolicy>(Policy(text)),
-            $"'{path}' is not a valid serving policy (see examples/serving-canary.json)"
+            $"'{path}' is not a valid serving policy (see examples/serving/serving-canary.json)"
         );
     }
 

@@ -69,7 +69,7 @@ internal static class TrafficCommand
         outcome.AcceptOnlyFromAmong("binary", "number");
         var file = command.Option<string?>(
             "--file FILE",
-            "A JSON file of the form {\"traffic\": {…}}, such as examples/serving-canary.json. '-' reads standard input."
+            "A JSON file of the form {\"traffic\": {…}}, such as examples/serving/serving-canary.json. '-' reads standard input."
         );
         var none = command.Option<bool>(
             "--none",

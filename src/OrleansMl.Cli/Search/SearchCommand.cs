@@ -91,7 +91,7 @@ internal static class SearchCommand
             "The ID of the search. If you submit the same ID and file again, the existing search is returned. Default: a new ID."
         );
         var detach = command.Option<bool>("--detach", "Don't wait for completion.");
-        command.Examples("oml search start examples/search.yaml");
+        command.Examples("oml search start examples/tables/search.yaml");
         return command.Runs(async session =>
         {
             var document = await CodePinning.ReadAsync(session, session.Client, session.Get(file));

@@ -25,8 +25,8 @@ internal static class PipelineCommand
                 "oml pipeline rm ensemble"
             ),
         }.Examples(
-            "oml pipeline check examples/pipeline-cascade.yaml",
-            "oml pipeline save fashion-cascade examples/pipeline-cascade.yaml",
+            "oml pipeline check examples/serving/pipeline-cascade.yaml",
+            "oml pipeline save fashion-cascade examples/serving/pipeline-cascade.yaml",
             "oml predict fashion-cascade --images t10k-images-idx3-ubyte.gz --index 0"
         );
 
@@ -42,7 +42,9 @@ internal static class PipelineCommand
             "--expected",
             "Save the pipeline only if it is still at this version. The value 0 means that the pipeline must not exist yet."
         );
-        command.Examples("oml pipeline save fashion-cascade examples/pipeline-cascade.yaml");
+        command.Examples(
+            "oml pipeline save fashion-cascade examples/serving/pipeline-cascade.yaml"
+        );
         return command.Runs(async session =>
         {
             var saved = await session.Client.Pipelines.SaveAsync(
@@ -69,7 +71,7 @@ internal static class PipelineCommand
             "Validate a pipeline against its models without saving it."
         );
         var file = Document(command);
-        command.Examples("oml pipeline check examples/pipeline-ensemble.yaml");
+        command.Examples("oml pipeline check examples/serving/pipeline-ensemble.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Pipelines.ValidateAsync(

@@ -40,7 +40,7 @@ internal static class ScheduleCommand
             Run(),
             Delete(),
         }.Examples(
-            $"oml schedule set {Example} examples/batch-schedule.yaml",
+            $"oml schedule set {Example} examples/serving/batch-schedule.yaml",
             $"oml schedule next {Example} --count 20",
             $"oml schedule run {Example}"
         );
@@ -54,7 +54,7 @@ internal static class ScheduleCommand
             "--expected REVISION",
             "Save the schedule only if the stored schedule is still at this revision. The value 0 means that the schedule must not exist yet."
         );
-        command.Examples($"oml schedule set {Example} examples/batch-schedule.yaml");
+        command.Examples($"oml schedule set {Example} examples/serving/batch-schedule.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Schedules.SetAsync(
@@ -72,7 +72,7 @@ internal static class ScheduleCommand
         var command = new Command("check", "Validate a schedule and show when it would fire.");
         var file = File(command);
         var count = Count(command);
-        command.Examples("oml schedule check examples/batch-schedule.yaml");
+        command.Examples("oml schedule check examples/serving/batch-schedule.yaml");
         return command.Shows(
             async session =>
                 await session.Client.Schedules.ValidateAsync(

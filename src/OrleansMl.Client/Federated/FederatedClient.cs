@@ -50,7 +50,7 @@ public sealed class FederatedClient : IFederatedClient
     }
 
     /// <summary>Starts a job. Submitting the same document again returns the same job.</summary>
-    /// <param name="document">The job's definition as YAML or JSON. For an example, see examples/federated-fashion.yaml.</param>
+    /// <param name="document">The job's definition as YAML or JSON. For an example, see examples/federated/federated-fashion.yaml.</param>
     /// <param name="cancellationToken">Cancels the wait for the response, but the job may already have begun.</param>
     /// <exception cref="OrleansMlException">The definition is invalid (<c>invalid_config</c>, with the error locations), another job has the same name (<c>conflict</c>), or the cluster did not respond.</exception>
     public Task<FederatedJobSnapshot> SubmitAsync(

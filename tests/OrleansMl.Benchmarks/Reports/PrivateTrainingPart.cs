@@ -5,7 +5,7 @@ using OrleansMl.Engines.Torch;
 
 namespace OrleansMl.Benchmarks.Reports;
 
-/// <summary>Trains the model of <c>examples/fashion-private.yaml</c> with DP-SGD, and scores it on the 10,000 test images.</summary>
+/// <summary>Trains the model of <c>examples/privacy/fashion-private.yaml</c> with DP-SGD, and scores it on the 10,000 test images.</summary>
 internal static class PrivateTrainingPart
 {
     private const string Config = """

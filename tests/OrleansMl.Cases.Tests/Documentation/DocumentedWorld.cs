@@ -158,7 +158,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
             var (name, file) in new[]
             {
                 ("churn.yaml", CasesSilo.File("docs/churn.yaml")),
-                ("iris.yaml", Path.Combine(Root(), "examples/iris-linear.yaml")),
+                ("iris.yaml", Path.Combine(Root(), "examples/tables/iris-linear.yaml")),
                 ("resnet50.onnx", CasesSilo.File("docs/fashion.onnx")),
                 ("tagger.onnx", CasesSilo.File("docs/points.onnx")),
             }
@@ -193,11 +193,21 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
         await OmlAsync("train", CasesSilo.File("docs/churn.yaml"), "--follow");
         await OmlAsync("model", "alias", "churn", "champion", "1");
         var examples = Path.Combine(_folder, "examples");
-        foreach (var table in new[] { "parcels", "carriers" })
-            await OmlAsync("dataset", "import", table, Path.Combine(examples, $"{table}.csv"));
+        foreach (var table in new[] { "parcels", "features/carriers" })
+            await OmlAsync(
+                "dataset",
+                "import",
+                Path.GetFileName(table),
+                Path.Combine(examples, $"{table}.csv")
+            );
         await OmlAsync("topic", "create", "carrier-figures");
-        await OmlAsync("feature", "save", "carriers", Path.Combine(examples, "carriers.yaml"));
-        await OmlAsync("train", Path.Combine(examples, "parcels-known.yaml"), "--follow");
+        await OmlAsync(
+            "feature",
+            "save",
+            "carriers",
+            Path.Combine(examples, "features/carriers.yaml")
+        );
+        await OmlAsync("train", Path.Combine(examples, "features/parcels-known.yaml"), "--follow");
         await OmlAsync("topic", "create", "purchases", "--partitions", "8");
         await OmlAsync("topic", "create", "churn-scores");
         await OmlAsync(
@@ -205,7 +215,7 @@ public sealed partial class DocumentedWorld : IAsyncLifetime
             "set",
             "purchases",
             "churn-scores",
-            Path.Combine(examples, "events-subscription.yaml")
+            Path.Combine(examples, "serving/events-subscription.yaml")
         );
     }
 

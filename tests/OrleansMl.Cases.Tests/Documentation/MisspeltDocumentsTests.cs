@@ -6,20 +6,20 @@ namespace OrleansMl.Cases.Tests.Documentation;
 public sealed class MisspeltDocumentsTests(CasesSilo silo)
 {
     [Theory]
-    [InlineData("iris-linear.yaml", "trainer", "train")]
-    [InlineData("batch-scoring.yaml", "prefix", "batch")]
-    [InlineData("batch-schedule.yaml", "overlap", "schedule set misspelt")]
-    [InlineData("pipeline-ensemble.yaml", "outputs", "pipeline save misspelt")]
-    [InlineData("events-subscription.yaml", "maxTries", "subscription set from to")]
-    [InlineData("federated-fashion.yaml", "cohort", "fl submit")]
-    [InlineData("simulate-fashion.yaml", "data", "fl simulate")]
+    [InlineData("tables/iris-linear.yaml", "trainer", "train")]
+    [InlineData("serving/batch-scoring.yaml", "prefix", "batch")]
+    [InlineData("serving/batch-schedule.yaml", "overlap", "schedule set misspelt")]
+    [InlineData("serving/pipeline-ensemble.yaml", "outputs", "pipeline save misspelt")]
+    [InlineData("serving/events-subscription.yaml", "maxTries", "subscription set from to")]
+    [InlineData("federated/federated-fashion.yaml", "cohort", "fl submit")]
+    [InlineData("federated/simulate-fashion.yaml", "data", "fl simulate")]
     public async Task A_files_unknown_key_is_named(string example, string key, string command)
     {
         var text = await File.ReadAllTextAsync(
             Path.Combine(DocumentedWorld.Root(), "examples", example),
             TestContext.Current.CancellationToken
         );
-        var path = silo.Scratch($"misspelt-{example}");
+        var path = silo.Scratch($"misspelt-{Path.GetFileName(example)}");
         await File.WriteAllTextAsync(
             path,
             Regex.Replace(text, $@"\b{key}:", $"{key}x:"),

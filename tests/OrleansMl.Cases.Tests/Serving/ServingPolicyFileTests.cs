@@ -9,7 +9,9 @@ public sealed class ServingPolicyFileTests(CasesSilo silo)
     public async Task A_misspelt_key_is_named_with_the_right_one_and_the_policy_stays()
     {
         await ImportAsync("misspelt");
-        (await silo.Oml("model", "serving", "misspelt", Example("serving-limits.json"))).Done();
+        (
+            await silo.Oml("model", "serving", "misspelt", Example("serving/serving-limits.json"))
+        ).Done();
         var before = (await silo.Oml("model", "serving", "misspelt")).Done().Out;
 
         var refused = await silo.Oml(
@@ -26,10 +28,10 @@ public sealed class ServingPolicyFileTests(CasesSilo silo)
     }
 
     [Theory]
-    [InlineData("serving-batching.json", "defaultTimeoutMicroseconds")]
-    [InlineData("serving-cache.json", "maxAgeSeconds")]
-    [InlineData("serving-limits.json", "requestsPerSecond")]
-    [InlineData("serving-watch.json", "strange-rows")]
+    [InlineData("serving/serving-batching.json", "defaultTimeoutMicroseconds")]
+    [InlineData("serving/serving-cache.json", "maxAgeSeconds")]
+    [InlineData("serving/serving-limits.json", "requestsPerSecond")]
+    [InlineData("serving/serving-watch.json", "strange-rows")]
     public async Task The_examples_are_taken_as_they_are(string file, string part)
     {
         await ImportAsync("exemplary");

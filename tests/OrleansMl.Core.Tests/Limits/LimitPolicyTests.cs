@@ -23,11 +23,11 @@ public sealed class LimitPolicyTests
     [Fact]
     public void The_examples_are_read_and_allowed()
     {
-        var policy = Example<ServingPolicy>("serving-limits.json");
+        var policy = Example<ServingPolicy>("serving/serving-limits.json");
         Assert.Empty(ServingPolicyChecks.Problems(policy));
         Assert.Equal(200, policy.Limits!.RequestsPerSecond);
 
-        var key = Example<KeyLimitRequest>("key-limits.json");
+        var key = Example<KeyLimitRequest>("serving/key-limits.json");
         Assert.Empty(LimitPolicyChecks.Problems(key.Limits));
         Assert.Equal(16, key.Limits!.ConcurrentRequests);
     }

@@ -29,8 +29,8 @@ internal static class SimulateCommand
             "The enrolment token for new devices. Default: the OML_ENROLMENT environment variable. If that variable is not set, the command creates a token that is valid for one hour. Creating a token requires an API key with the Operate permission. On localhost, you need a token only if the cluster uses API keys."
         );
         command.Examples(
-            "oml train examples/federated-start.yaml --follow && oml fl simulate examples/simulate-fashion.yaml",
-            "oml fl simulate examples/simulate-attack.yaml --devices phones.key"
+            "oml train examples/federated/federated-start.yaml --follow && oml fl simulate examples/federated/simulate-fashion.yaml",
+            "oml fl simulate examples/federated/simulate-attack.yaml --devices phones.key"
         );
         return command.Runs(session =>
             RunAsync(

@@ -17,7 +17,7 @@ public sealed partial class ConceptsPageTests
     public static TheoryData<string> Examples =>
         [
             .. Directory
-                .GetFiles(RepositoryFiles.PathOf("examples"), "federated-*.yaml")
+                .GetFiles(RepositoryFiles.PathOf("examples", "federated"), "federated-*.yaml")
                 .Where(path =>
                     !File.ReadAllText(path).Contains("input_features:", StringComparison.Ordinal)
                 )

@@ -137,7 +137,7 @@ public sealed class SimulationDocumentTests
     private static TheoryData<string> Files(string pattern) =>
         [
             .. Directory
-                .GetFiles(RepositoryFiles.PathOf("examples"), pattern)
+                .GetFiles(RepositoryFiles.PathOf("examples", "federated"), pattern)
                 .Select(path => Path.GetFileName(path))
                 .Order(StringComparer.Ordinal),
         ];

@@ -132,8 +132,8 @@ public sealed class SequencePolicyTests
     }
 
     [Theory]
-    [InlineData("serving-sequences.json")]
-    [InlineData("serving-cache.json")]
+    [InlineData("serving/serving-sequences.json")]
+    [InlineData("serving/serving-cache.json")]
     public void The_examples_are_read_and_allowed(string name)
     {
         var root = AppContext.BaseDirectory;

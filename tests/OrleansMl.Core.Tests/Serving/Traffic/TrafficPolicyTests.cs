@@ -54,7 +54,7 @@ public sealed class TrafficPolicyTests
         while (!File.Exists(Path.Combine(root, "OrleansMl.sln")))
             root = Path.GetDirectoryName(root)!;
         var policy = JsonSerializer.Deserialize<ServingPolicy>(
-            File.ReadAllText(Path.Combine(root, "examples", "serving-canary.json")),
+            File.ReadAllText(Path.Combine(root, "examples", "serving/serving-canary.json")),
             ContractsJson.Options
         )!;
 

@@ -8,6 +8,9 @@ internal static class RepositoryFiles
     /// <summary>Set to 1, the tests of generated files write them anew in place of failing.</summary>
     private const string RegenerateVariable = "OML_REGENERATE";
 
+    // These need their own data or pretrained models.
+    private static readonly string[] Tutorials = ["banking77", "projects", "spam"];
+
     public static string Root { get; } = FindRoot();
 
     public static string PathOf(params string[] parts) => Path.Combine([Root, .. parts]);
@@ -15,7 +18,12 @@ internal static class RepositoryFiles
     public static TheoryData<string> Examples() =>
         [
             .. Directory
-                .GetFiles(PathOf("examples"), "*.yaml")
+                .GetFiles(PathOf("examples"), "*.yaml", SearchOption.AllDirectories)
+                .Where(p =>
+                    !Tutorials.Any(folder =>
+                        p.StartsWith(PathOf("examples", folder), StringComparison.Ordinal)
+                    )
+                )
                 // Those of other things, such as pipelines, are read by the tests of those.
                 .Where(p =>
                     File.ReadAllText(p).Contains("\ninput_features:", StringComparison.Ordinal)
@@ -24,7 +32,12 @@ internal static class RepositoryFiles
                 .Order(StringComparer.Ordinal),
         ];
 
-    public static string Example(string name) => File.ReadAllText(PathOf("examples", name));
+    public static string Example(string name) =>
+        File.ReadAllText(
+            Directory
+                .GetFiles(PathOf("examples"), name, SearchOption.AllDirectories)
+                .MinBy(path => path.Length)!
+        );
 
     /// <summary>Fails when a page's tables of keys are not what the code gives now.</summary>
     public static void AssertKeys(string page, Type document)

@@ -1,4 +1,4 @@
-# Expectations for new rows of examples/parcels.csv: oml dataset expect parcels --set examples/parcels-expected.yaml
+# Expectations for new rows of examples/parcels.csv: oml dataset expect parcels --set examples/tables/parcels-expected.yaml
 columns:
   carrier: { values: [Harbour, Rapid, Nordpost, Kite] }
   weight_kg: { missing: 0.01, min: 0, max: 31.5, strict: true }   # the carriers' weight limit

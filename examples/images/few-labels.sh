@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # An encoder learns from images without labels, becomes a feature view, and helps a linear model that has a thousand labels.
-#   bash examples/few-labels.sh [FOLDER]
+#   bash examples/images/few-labels.sh [FOLDER]
 # FOLDER has the IDX files of Fashion-MNIST; by default, that of Debian's package dataset-fashion-mnist. A cluster must run (oml up).
 set -euo pipefail
 data=${1:-/usr/share/datasets/fashion-mnist}

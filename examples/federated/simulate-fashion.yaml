@@ -1,6 +1,6 @@
 # 100 simulated devices with 600 images each, all with the same class distribution (IID). First run, once:
 #   oml dataset import fashion /usr/share/datasets/fashion-mnist/*-ubyte.gz
-#   oml train examples/federated-start.yaml --follow
+#   oml train examples/federated/federated-start.yaml --follow
 job: federated-fashion.yaml
 data:
   type: files

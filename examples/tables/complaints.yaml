@@ -1,4 +1,4 @@
-# Predicts complaints from all other columns of examples/complaints.csv, imported as complaints. The column refund leaks the target.
+# Predicts complaints from all other columns of examples/tables/complaints.csv, imported as complaints. The column refund leaks the target.
 model: complaints
 dataset: complaints
 input_features: all # the fix: { except: [refund] }

@@ -1,7 +1,7 @@
 """Trains a small classifier with DistributedDataParallel, and registers it through MLflow.
 
-Locally:       torchrun --nproc-per-node 2 examples/ddp_train.py
-On a cluster:  oml script run examples/ddp_train.py --workers 2
+Locally:       torchrun --nproc-per-node 2 examples/code/ddp_train.py
+On a cluster:  oml script run examples/code/ddp_train.py --workers 2
 """
 
 import argparse
