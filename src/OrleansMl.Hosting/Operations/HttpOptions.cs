@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using OrleansMl.Contracts.Documents;
-using OrleansMl.Sockets;
 
 namespace OrleansMl.Hosting.Operations;
 
@@ -77,7 +76,7 @@ internal sealed class HttpOptions
     /// sockets instead. TLS and gRPC connections always use the standard sockets. Default: one thread per core, at most 16. If several
     /// silos of a cluster run on the same machine, the default divides the cores among them.
     /// </summary>
-    [Range(0, EpollSettings.MaxThreads)]
+    [Range(0, 64)]
     public int? SocketThreads { get; set; }
 
     /// <summary>Sets the server's limits.</summary>

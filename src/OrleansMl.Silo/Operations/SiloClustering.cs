@@ -65,7 +65,11 @@ internal static class SiloClustering
                     );
             });
         }
-        var metadata = SiloMetadata.Create(options, endpoints.PublicUrl, endpoints.PublicGrpcUrl);
+        var metadata = PublishedMetadata.Create(
+            options,
+            endpoints.PublicUrl,
+            endpoints.PublicGrpcUrl
+        );
         if (configuration.RunsCode)
             metadata[SiloMetadataKeys.RunsCode] = "true";
         silo.UseSiloMetadata(metadata);

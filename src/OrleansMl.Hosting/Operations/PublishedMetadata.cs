@@ -5,7 +5,7 @@ using OrleansMl.Core.Operations;
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>What this silo publishes of itself for placement and status.</summary>
-internal static class SiloMetadata
+internal static class PublishedMetadata
 {
     private const int CommitDigits = 8;
 
@@ -45,7 +45,7 @@ internal static class SiloMetadata
 
     private static string ReadVersion()
     {
-        var version = typeof(SiloMetadata)
+        var version = typeof(PublishedMetadata)
             .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
             .InformationalVersion;
         var commit = version.IndexOf('+', StringComparison.Ordinal);
