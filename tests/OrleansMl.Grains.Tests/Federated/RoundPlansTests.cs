@@ -58,7 +58,7 @@ public sealed class RoundPlansTests
         Assert.Equal((null, 50), (work.Epochs, work.Steps));
     }
 
-    private static RoundPlan Plan(FederatedSpec spec, int sampled)
+    internal static RoundPlan Plan(FederatedSpec spec, int sampled)
     {
         var weights = ScriptedWork.Artifact("first weights");
         var state = new FederatedJobState

@@ -24,8 +24,8 @@ internal sealed partial class FederatedJobGrain : ITrashableGrain
                 $"Federated job '{Job}' {PhaseText.WithVerb(_state.Current.Phase)}. Delete it after it has ended."
             );
 
-        await EnsureCleanedUpAsync();
-        await _cleanup.ForgetAsync(Job);
+        await _cleanup.CompleteAsync();
+        await _roundCleanup.ForgetAsync(Job);
         if (await this.GetReminder(Reminder, cancellationToken) is { } reminder)
             await this.UnregisterReminder(reminder, cancellationToken);
 
@@ -55,7 +55,7 @@ internal sealed partial class FederatedJobGrain : ITrashableGrain
         await ServiceProvider
             .GetRequiredService<IResourceRows>()
             .PurgeAsync(new(DeletionKinds.FederatedJob, Job), cancellationToken);
-        await _references.ReleaseAsync(Owner, cancellationToken);
+        await _references.ReleaseAsync(RoundCleanup.Owner(Job), cancellationToken);
         await _state.CommitAsync(new FederatedJobState { Trashed = new() });
     }
 

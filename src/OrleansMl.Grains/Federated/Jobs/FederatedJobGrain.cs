@@ -1,9 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
@@ -15,7 +13,6 @@ using OrleansMl.Services.Federated;
 using OrleansMl.Services.Federated.Devices;
 using OrleansMl.Services.Federated.Rounds;
 using OrleansMl.Services.Federated.Selection;
-using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Training;
 
@@ -32,10 +29,12 @@ internal sealed partial class FederatedJobGrain
     : Grain,
         IFederatedJobGrain,
         IFederatedRounds,
+        IJobHost,
         IRemindable
 {
     private const string Reminder = "advance";
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatalogInterval = TimeSpan.FromSeconds(1);
 
     // Bounds how long a job of a failed silo stays inactive. Orleans allows no shorter reminder period.
     private static readonly TimeSpan ReminderPeriod = TimeSpan.FromMinutes(1);
@@ -44,15 +43,18 @@ internal sealed partial class FederatedJobGrain
     private static readonly TimeSpan UpdateRetention = TimeSpan.FromHours(1);
     private readonly DurableState<FederatedJobState> _state;
     private readonly CatalogPublisher _catalog;
-    private readonly IUpdateLedger _ledger;
     private readonly IRoundHistory _history;
     private readonly IArtifactReferences _references;
-    private readonly IRoundWork _work;
-    private readonly RunSubmission _runs;
-    private readonly CohortDraws _draws;
-    private readonly RoundCleanup _cleanup;
+    private readonly JobInputs _inputs;
+    private readonly RoundProgress _progress;
+    private readonly RoundCollector _collector;
+    private readonly RoundLifecycle _rounds;
+    private readonly StepAttempts _attempts;
+    private readonly JobSteps _steps;
+    private readonly StepResults _results;
+    private readonly RoundCleanup _roundCleanup;
+    private readonly BackgroundCleanup _cleanup;
     private readonly OfferPublisher _offers;
-    private readonly IClusterMembershipService _membership;
     private readonly FederatedOptions _options;
     private readonly LongPoll _polls;
     private readonly PrivacyGauges _privacy;
@@ -61,6 +63,7 @@ internal sealed partial class FederatedJobGrain
     private TaskCompletionSource _changed = new();
     private IGrainTimer? _timer;
     private bool _catalogStale;
+    private DateTimeOffset _catalogPublishedAt;
 
     public FederatedJobGrain(
         [PersistentState("federated-job", GrainStorageNames.Default)]
@@ -84,30 +87,39 @@ internal sealed partial class FederatedJobGrain
     {
         _state = new DurableState<FederatedJobState>(state, GrainContext, logger, NotifyWaiters);
         _catalog = new CatalogPublisher(this, catalog, logger);
-        _ledger = ledger;
         _history = history;
         _references = references;
-        _work = work;
-        _runs = runs;
-        _draws = new CohortDraws(devices, projects);
-        _cleanup = new RoundCleanup(history, ledger, messages, devices, references);
-        _offers = new OfferPublisher(
-            GrainFactory.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key),
-            this.GetPrimaryKeyString(),
-            time,
-            logger
-        );
-        _membership = membership;
         _options = options.Value;
         _polls = polls;
         _privacy = privacy;
         _time = time;
         _logger = logger;
+
+        var grains = GrainFactory;
+        var directory = grains.GetGrain<IFederatedDirectoryGrain>(IFederatedDirectoryGrain.Key);
+        var opener = new RoundOpener(
+            Job,
+            new(devices, projects),
+            membership,
+            _options,
+            time,
+            logger
+        );
+        _offers = new(directory, Job, time, logger);
+        _inputs = new(Job, grains);
+        _progress = new(time);
+        _attempts = new(_options.MaxWorkAttempts, time);
+        _roundCleanup = new(history, ledger, messages, devices, references);
+        _cleanup = new(this, CleanUpAsync, logger);
+        _collector = new(Job, _progress, _offers, ledger, grains, membership, time, logger);
+        _rounds = new(this, opener, _collector, _cleanup, _attempts, _options, time, logger);
+        _steps = new(this, _rounds, _collector, _attempts, work, runs, grains, time);
+        _results = new(this, _rounds, _progress, _attempts, references, grains, logger);
     }
 
-    private string Job => this.GetPrimaryKeyString();
+    public string Job => this.GetPrimaryKeyString();
 
-    private string Owner => RoundCleanup.Owner(Job);
+    FederatedJobState IJobHost.State => _state.Current;
 
     private DateTimeOffset Now => _time.GetUtcNow();
 
@@ -120,14 +132,7 @@ internal sealed partial class FederatedJobGrain
         _privacy.Show(Job, state);
         await _catalog.PublishAsync(BuildCatalogRow);
 
-        _needsRecount = _failedOver = IsIn(state, RoundPhase.Open);
-        // The state was just read, so any database outage is measured from now.
-        _reachableAt = Now;
-
-        // The directory may still offer a round from the previous activation.
-        if (!_needsRecount)
-            _offers.Publish(IsBuffered(state) && IsIn(state, Closing) ? CreateOffer(state) : null);
-
+        _collector.Recover(state);
         ScheduleAdvance();
     }
 
@@ -161,8 +166,8 @@ internal sealed partial class FederatedJobGrain
                 cancellationToken
             );
 
-        await CheckStartAsync(spec, cancellationToken);
-        await HoldDatasetAsync(spec, cancellationToken);
+        await _inputs.CheckStartAsync(spec, cancellationToken);
+        await _inputs.HoldDatasetAsync(spec, cancellationToken);
 
         await this.RegisterOrUpdateReminder(
             Reminder,
@@ -179,7 +184,7 @@ internal sealed partial class FederatedJobGrain
             }
         );
 
-        LogSubmitted(_logger, Job, spec.Model.Start, spec.Strategy.Type);
+        _logger.LogSubmitted(Job, spec.Model.Start, spec.Strategy.Type);
         ScheduleAdvance();
         return CreateSnapshot();
     }
@@ -251,11 +256,69 @@ internal sealed partial class FederatedJobGrain
         {
             if (Now - state.EndedAt < UpdateRetention)
                 return;
-            await _cleanup.ForgetAsync(Job);
+            await _roundCleanup.ForgetAsync(Job);
         }
 
         if (await this.GetReminder(Reminder) is { } reminder)
             await this.UnregisterReminder(reminder);
+    }
+
+    public async Task AdvanceAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _steps.RunPendingStepAsync(cancellationToken);
+            if (_catalogStale && Now - _catalogPublishedAt >= CatalogInterval)
+            {
+                _catalogStale = false;
+                _catalogPublishedAt = Now;
+                // Publishing also waits for the database, so an outage here extends the open round too.
+                if (_state.Current.IsIn(RoundPhase.Open))
+                    await _collector.CallDatabaseAsync(
+                        _state.Current,
+                        () => _catalog.PublishAsync(BuildCatalogRow)
+                    );
+                else
+                    await _catalog.PublishAsync(BuildCatalogRow);
+            }
+        }
+        catch (Exception error)
+        {
+            _logger.LogAdvanceFailed(error, Job, _state.Current.Phase, _state.Current.RoundPhase);
+        }
+
+        if (_state.Current.Phase is not FederatedJobPhase.Running && _offers.IsOpen)
+            _offers.Publish(null);
+        _offers.Repeat();
+        _cleanup.Begin();
+
+        if (!_state.Current.HasPendingSteps() && _offers.IsWithdrawn && _cleanup.IsComplete)
+        {
+            _timer?.Dispose();
+            _timer = null;
+        }
+    }
+
+    public async Task CommitAsync(FederatedJobState next)
+    {
+        var state = _state.Current;
+        JobStateMachine.CheckTransition(Job, state, next);
+        await _state.CommitAsync(next with { Revision = state.Revision + 1 });
+
+        _privacy.Show(Job, next);
+        NotifyWaiters();
+
+        // Phase changes reach the catalogue immediately, other changes within a second.
+        if (state.Spec is null || state.Phase != next.Phase)
+            await _catalog.PublishAsync(BuildCatalogRow);
+        else
+            _catalogStale = true;
+
+        if (RoundTransitions.IsEnded(next.Phase) && !RoundTransitions.IsEnded(state.Phase))
+        {
+            FederatedTelemetry.JobsEnded.Add(1, GrainTelemetry.Tag("phase", next.Phase));
+            _logger.LogEnded(Job, next.Phase, next.Error ?? "");
+        }
     }
 
     /// <summary>Schedules <see cref="AdvanceAsync"/> to run immediately in its own turn, and then every second.</summary>
@@ -270,51 +333,15 @@ internal sealed partial class FederatedJobGrain
             _timer.Change(TimeSpan.Zero, Tick);
     }
 
-    /// <summary>
-    /// Persists the state and notifies waiters. Phase changes reach the catalogue immediately, other changes within a
-    /// second.
-    /// </summary>
-    private async Task CommitAsync(FederatedJobState next)
+    private async Task CleanUpAsync(FederatedJobState state)
     {
-        var state = _state.Current;
-        CheckTransition(state, next);
-        await _state.CommitAsync(next with { Revision = state.Revision + 1 });
+        await _roundCleanup.CleanUpAsync(state, _options.KeepRounds);
+        if (!RoundTransitions.IsEnded(state.Phase))
+            return;
 
-        _privacy.Show(Job, next);
-        NotifyWaiters();
-
-        if (state.Spec is null || state.Phase != next.Phase)
-            await _catalog.PublishAsync(BuildCatalogRow);
-        else
-            _catalogStale = true;
-
-        if (RoundTransitions.IsEnded(next.Phase) && !RoundTransitions.IsEnded(state.Phase))
-        {
-            FederatedTelemetry.JobsEnded.Add(1, GrainTelemetry.Tag("phase", next.Phase));
-            LogEnded(_logger, Job, next.Phase, next.Error ?? "");
-        }
-    }
-
-    private void CheckTransition(FederatedJobState state, FederatedJobState next)
-    {
-        if (
-            state.Spec is not null
-            && state.Phase != next.Phase
-            && !RoundTransitions.MayFollow(state.Phase, next.Phase)
-        )
-            throw new InvalidOperationException(
-                $"Federated job '{Job}' cannot transition from {state.Phase} to {next.Phase}."
-            );
-
-        if (
-            state.Round is { } round
-            && round.Round == next.Round?.Round
-            && state.RoundPhase != next.RoundPhase
-            && !RoundTransitions.MayFollow(state.RoundPhase, next.RoundPhase)
-        )
-            throw new InvalidOperationException(
-                $"Round {round.Round} of federated job '{Job}' cannot transition from {state.RoundPhase} to {next.RoundPhase}."
-            );
+        await _inputs.ReleaseDatasetAsync(state.Spec!);
+        // The reminder fires once more, to delete the updates kept for device retries.
+        await this.RegisterOrUpdateReminder(Reminder, UpdateRetention, UpdateRetention);
     }
 
     private void NotifyWaiters()
@@ -324,90 +351,8 @@ internal sealed partial class FederatedJobGrain
         changed.TrySetResult();
     }
 
-    private FederatedJobSnapshot CreateSnapshot()
-    {
-        var state = _state.Current;
-        var open = IsIn(state, RoundPhase.Open);
-        var accepted = CountAccepted(state);
-
-        return new FederatedJobSnapshot
-        {
-            Spec = RoundDecisions.Coming(state),
-            Phase = state.Phase,
-            Revision = state.Revision,
-            Round = state.Round?.Round ?? 0,
-            RoundPhase = state.Round is null ? null : state.RoundPhase,
-            Accepted = accepted,
-            RoundDeadline = open ? Deadline(state) : null,
-            FailedRounds = state.FailedRounds,
-            SucceededRounds = state.Succeeded,
-            LastRound = state.LastRound,
-            Base = state.Bases.Count > 0 ? state.Bases[^1] : null,
-            Privacy = state.Privacy,
-            ResampledCohorts = state.ResampledCohorts,
-            Version = state.Version,
-            Graph = state.Start?.Describe(state.Spec!.Work).Graph,
-            SharedWeights = state.Start?.Elements,
-            Notes = JobModels.Notes(state),
-            Declined = _deviceReports.Declined ?? state.LastRound?.Declined,
-            PauseRequested = state.PauseRequested,
-            Error = state.Error ?? _blockedReason ?? DescribeMissingDevices(state),
-            SubmittedAt = state.SubmittedAt,
-            EndedAt = state.EndedAt,
-            BytesDown = state.BytesDown + (IsBetweenRounds(state) ? 0 : _deviceReports.BytesDown),
-            BytesUp = state.BytesUp + (IsBetweenRounds(state) ? 0 : _deviceReports.BytesUp),
-            Steps = IsBetweenRounds(state)
-                ? state.LastRound?.Steps ?? new Dictionary<string, int>()
-                : _deviceReports.Steps(_offers.Selected, accepted, state.Leaves),
-        };
-    }
-
-    private int CountAccepted(FederatedJobState state)
-    {
-        if (state.Leaves.Count > 0)
-            return state.Leaves.Sum(leaf => leaf.Updates);
-        if (IsIn(state, RoundPhase.Open, RoundPhase.Sealing))
-            return Accepted;
-        return state.LastRound?.Accepted ?? 0;
-    }
+    private FederatedJobSnapshot CreateSnapshot() =>
+        JobViews.Snapshot(_state.Current, _progress, _offers.Selected, _attempts.BlockedReason);
 
     private CatalogChange BuildCatalogRow() => FederatedSpecs.Row(CreateSnapshot());
-
-    private static bool IsIn(FederatedJobState state, params ReadOnlySpan<RoundPhase> phases) =>
-        state is { Phase: FederatedJobPhase.Running, Round: not null }
-        && phases.Contains(state.RoundPhase);
-
-    private async Task CheckStartAsync(FederatedSpec spec, CancellationToken cancellationToken)
-    {
-        if (spec.Model is { Start: null, Config: not null })
-        {
-            if (!ResourceName.IsValid(StartTraining.Run(Job)))
-                throw new InvalidInputException(
-                    $"federated job '{Job}': the name is too long. The job's initial training run would get the ID '{StartTraining.Run(Job)}', which exceeds the length limit. Choose a shorter name."
-                );
-            return;
-        }
-
-        var start =
-            spec.Model.Start
-            ?? throw new InvalidInputException(
-                $"federated job '{Job}', model.start: expected an initial model version, got none."
-            );
-        _ =
-            await GrainFactory
-                .GetGrain<IModelGrain>(start.Name)
-                .GetVersionAsync(start.Version, cancellationToken)
-            ?? throw new NotFoundException($"Model version {start} was not found.");
-    }
-
-    private async Task HoldDatasetAsync(FederatedSpec spec, CancellationToken cancellationToken)
-    {
-        if (spec.Evaluation?.Dataset is { } dataset)
-            await GrainFactory
-                .GetGrain<IDatasetGrain>(dataset.Name)
-                .HoldAsync(
-                    new DatasetHold { Holder = Owner, Version = dataset.Version },
-                    cancellationToken
-                );
-    }
 }

@@ -1,0 +1,55 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Services.Federated.Submission;
+
+namespace OrleansMl.Grains.Federated.Jobs;
+
+/// <summary>Checks a job's initial model, and protects its evaluation dataset from deletion.</summary>
+internal sealed class JobInputs(string job, IGrainFactory grains)
+{
+    private string Owner => RoundCleanup.Owner(job);
+
+    public async Task CheckStartAsync(FederatedSpec spec, CancellationToken cancellationToken)
+    {
+        if (spec.Model is { Start: null, Config: not null })
+        {
+            if (!ResourceName.IsValid(StartTraining.Run(job)))
+                throw new InvalidInputException(
+                    $"federated job '{job}': the name is too long. The job's initial training run would get the ID '{StartTraining.Run(job)}', which exceeds the length limit. Choose a shorter name."
+                );
+            return;
+        }
+
+        var start =
+            spec.Model.Start
+            ?? throw new InvalidInputException(
+                $"federated job '{job}', model.start: expected an initial model version, got none."
+            );
+        _ =
+            await grains
+                .GetGrain<IModelGrain>(start.Name)
+                .GetVersionAsync(start.Version, cancellationToken)
+            ?? throw new NotFoundException($"Model version {start} was not found.");
+    }
+
+    public async Task HoldDatasetAsync(FederatedSpec spec, CancellationToken cancellationToken)
+    {
+        if (spec.Evaluation?.Dataset is { } dataset)
+            await grains
+                .GetGrain<IDatasetGrain>(dataset.Name)
+                .HoldAsync(
+                    new DatasetHold { Holder = Owner, Version = dataset.Version },
+                    cancellationToken
+                );
+    }
+
+    public async Task ReleaseDatasetAsync(FederatedSpec spec)
+    {
+        if (spec.Evaluation?.Dataset is { } dataset)
+            await grains
+                .GetGrain<IDatasetGrain>(dataset.Name)
+                .ReleaseAsync(Owner, CancellationToken.None);
+    }
+}
