@@ -1,0 +1,145 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Security;
+
+namespace OrleansMl.Grains.Models;
+
+/// <summary>Validates alias moves and applies them to a model's state and history.</summary>
+internal sealed class ModelAliases(string name, ModelOptions options, TimeProvider time)
+{
+    public static int? Find(IReadOnlyDictionary<string, int> aliases, string alias) =>
+        aliases.TryGetValue(alias, out var version) ? version : null;
+
+    public static string DescribeMove(string alias, int? from, int? to) =>
+        $"{alias}: {(from is null ? "no version" : $"version {from}")} -> {(to is null ? "no version" : $"version {to}")}";
+
+    /// <summary>Validates and applies a caller's move, and records it for retries and for the audit log.</summary>
+    public ModelState Apply(ModelState state, AliasMove move)
+    {
+        if (!state.Exists())
+            throw new NotFoundException($"Model '{name}' was not found.");
+        if (move.Version is { } version)
+            state.RequireVersion(name, version);
+
+        var from = Find(state.Aliases, move.Alias);
+        if (move.Expected is { } expected && expected != (from ?? 0))
+            throw new ConflictException(
+                $"The request expected alias '{move.Alias}' of model '{name}' to {(expected == 0 ? "be unset" : $"point to version {expected}")}, but the alias {(from is null ? "is unset" : $"points to version {from}")}. Check the model's current aliases and try again."
+            );
+        CheckLimit(state, move.Version is null ? null : move.Alias);
+        if (move.Alias == PromotionPolicy.ChampionAlias)
+            RequireApproved(state, move.Version);
+
+        var next = Move(
+            state,
+            move.Alias,
+            move.Version,
+            move.Reason,
+            ChangeNotes.CallerOr(move.By)
+        );
+        ChangeNotes.Add(
+            $"{DescribeMove(move.Alias, from, move.Version)}{(move.Reason.Length > 0 ? $": {move.Reason}" : "")}"
+        );
+
+        // Pointing champion at the newest version declares callers compatible with it; any other move pins the alias.
+        if (move.Alias == PromotionPolicy.ChampionAlias)
+        {
+            if (move.Version == state.LastVersion)
+                next = next with { Shared = null };
+            else
+                next = next with { ChampionFollows = false };
+        }
+
+        var command = new ModelCommand
+        {
+            CommandId = move.CommandId,
+            Alias = move.Alias,
+            Target = move.Version,
+            Aliases = next.Aliases,
+            Moves = next.Moves,
+            LastVersion = next.LastVersion,
+        };
+        return next.WithCommand(command, options.RecentCommands);
+    }
+
+    /// <summary>Reconstructs the original response to a retried alias move.</summary>
+    public ModelSnapshot Replay(ModelState state, ModelCommand command, AliasMove move)
+    {
+        if (command.Alias != move.Alias || command.Target != move.Version)
+            throw ModelCommands.IdReused(name, command);
+
+        var laterMoves = (int)Math.Min(state.Moves - command.Moves, int.MaxValue);
+        return state.ToSnapshot(name) with
+        {
+            LatestVersion = command.LastVersion,
+            Aliases = command.Aliases ?? new Dictionary<string, int>(),
+            History = [.. state.History.Skip(laterMoves)],
+        };
+    }
+
+    /// <summary>Moves an alias without validation. A null target removes it.</summary>
+    public ModelState Move(ModelState state, string alias, int? to, string reason, string by)
+    {
+        var from = Find(state.Aliases, alias);
+        if (from == to)
+            return state;
+
+        var aliases = new Dictionary<string, int>(state.Aliases);
+        if (to is { } version)
+            aliases[alias] = version;
+        else
+            aliases.Remove(alias);
+
+        var change = new AliasChange
+        {
+            Alias = alias,
+            From = from,
+            To = to,
+            At = time.GetUtcNow(),
+            Reason = reason,
+            By = by,
+        };
+        return state with
+        {
+            Aliases = aliases,
+            History = [change, .. state.History.Take(options.HistoryLimit - 1)],
+            Moves = state.Moves + 1,
+        };
+    }
+
+    /// <summary>Pins the champion alias. Without the alias, requests would go to the newest version, which has not been reviewed.</summary>
+    public ModelState PinChampion(ModelState state, string reason, string by)
+    {
+        var next = state with { ChampionFollows = false };
+        if (Find(state.Aliases, PromotionPolicy.ChampionAlias) is not null)
+            return next;
+
+        var serving =
+            state.LastVersion > 0 ? state.Shared ?? state.LastVersion : state.Stored!.Keys.Max();
+        return Move(next, PromotionPolicy.ChampionAlias, serving, reason, by);
+    }
+
+    public void CheckLimit(ModelState state, string? alias)
+    {
+        var aliases = state.Aliases;
+        if (alias is not null && !aliases.ContainsKey(alias) && aliases.Count >= options.AliasLimit)
+            throw new ConflictException(
+                $"Model '{name}' has {aliases.Count} aliases, the maximum allowed; remove one before adding '{alias}'."
+            );
+    }
+
+    private void RequireApproved(ModelState state, int? version)
+    {
+        if (!state.Review.IsRequired)
+            return;
+        if (version is not { } number)
+            throw new ConflictException(
+                $"{name} requires approval, so the alias '{PromotionPolicy.ChampionAlias}' can't be removed. Without the alias, requests would go to the newest version, even if that version is not approved. Point the alias at another version instead."
+            );
+        if (!state.ToSnapshot(name).MayServe(number))
+            throw new ConflictException(
+                $"{name}@{number} is not approved: run 'oml model propose {name}@{number}', then have someone else run 'oml model approve {name}@{number}'."
+            );
+    }
+}

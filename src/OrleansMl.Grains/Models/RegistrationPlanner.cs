@@ -1,0 +1,189 @@
+using OrleansMl.Contracts.Models;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Models;
+using OrleansMl.Core.Security;
+using OrleansMl.Services.Lineage;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Reports.Automatic;
+
+namespace OrleansMl.Grains.Models;
+
+/// <summary>Decides a new version's number, its promotion and whether it receives the model's requests. Writes nothing.</summary>
+internal sealed class RegistrationPlanner(
+    string name,
+    ModelState state,
+    IProjects projects,
+    Func<int, CancellationToken, Task<ModelVersionSnapshot>> readVersion,
+    TimeProvider time
+)
+{
+    public async Task<PendingVersion> PlanAsync(
+        ModelRegistration registration,
+        IReadOnlyList<PromotionRule> rules,
+        CancellationToken cancellationToken
+    )
+    {
+        ModelChecks.CheckNext(name, state, registration);
+
+        var now = time.GetUtcNow();
+        var id = new ModelVersionId(name, state.ToSnapshot(name).NextVersion());
+        var (decision, deferred) = await DecidePromotionAsync(
+            id,
+            registration,
+            rules,
+            cancellationToken
+        );
+        var succession = await DecideSuccessionAsync(registration, decision, cancellationToken);
+        decision = succession.Promotion;
+
+        string? proposal = null;
+        if (
+            state.Review.IsRequired
+            && decision is { Promoted: true, Alias: PromotionPolicy.ChampionAlias }
+        )
+        {
+            proposal = decision.Reason;
+            decision = decision with
+            {
+                Promoted = false,
+                Reason =
+                    $"the version is awaiting approval ('oml model approve {id}'). Automatic checks: {decision.Reason}",
+            };
+        }
+
+        var version = new ModelVersionSnapshot
+        {
+            Id = id,
+            Onnx = registration.Onnx,
+            Weights = registration.Weights,
+            Signature = registration.Signature,
+            Lineage = registration.Lineage,
+            Evaluations = registration.Evaluations,
+            Promotion = decision,
+            CreatedAt = now,
+            RegisteredBy = registration.RegisteredBy,
+            Pipeline = registration.Pipeline,
+            Golden = registration.Golden,
+            Notes = [.. registration.Notes, .. succession.Notes],
+            Warnings = registration.Warnings,
+            Unbatched = registration.Unbatched,
+        };
+        return new PendingVersion
+        {
+            CommandId = registration.CommandId,
+            Version = version,
+            Held = succession.Held,
+            Follows = succession.Follows,
+            Proposal = proposal,
+            Initiators = Initiators.Current,
+            Deferred = deferred,
+            Shared = succession.Fits ? null : state.Shared ?? state.LastVersion,
+        };
+    }
+
+    /// <summary>Applies the rules that need no report. A report cannot exist before its version does, so a task checks the other rules later.</summary>
+    private async Task<(
+        PromotionDecision? Decision,
+        DeferredPromotion? Deferred
+    )> DecidePromotionAsync(
+        ModelVersionId id,
+        ModelRegistration registration,
+        IReadOnlyList<PromotionRule> rules,
+        CancellationToken cancellationToken
+    )
+    {
+        var alias = registration.PromotionAlias;
+        var previous = ModelAliases.Find(state.Aliases, alias);
+        var decision = PromotionPolicy.Decide(
+            alias,
+            previous,
+            [.. rules.Where(rule => !rule.TestsReports)],
+            registration.Evaluations,
+            rules.Count == 0 ? null : await FindChampionAsync(registration, cancellationToken),
+            registration.Warnings
+        );
+        if (decision is { Promoted: false } || !rules.Any(rule => rule.TestsReports))
+            return (decision, null);
+
+        var task = projects.Qualify(
+            projects.OwnerOf(name),
+            $"promote-{Derivations.HashOf($"{id}")[..16]}"
+        );
+        var waiting = string.Join(
+            " and ",
+            rules.Where(rule => rule.TestsReports).Select(rule => $"'{rule.Text}'")
+        );
+        return (
+            new PromotionDecision
+            {
+                Alias = alias,
+                Promoted = false,
+                Previous = previous,
+                Reason =
+                    $"{waiting} cannot be checked until the version's report is ready. A background task will compute the report and then decide whether to promote the version. To follow the task, run: oml work watch {task}",
+            },
+            new DeferredPromotion
+            {
+                Task = task,
+                Version = id,
+                Alias = alias,
+                Rules = [.. registration.PromotionRules],
+                RegisteredAt = time.GetUtcNow(),
+                Initiators = Initiators.Current,
+            }
+        );
+    }
+
+    private async Task<PromotionChampion?> FindChampionAsync(
+        ModelRegistration registration,
+        CancellationToken cancellationToken
+    )
+    {
+        var current =
+            ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias)
+            ?? FindImplicitChampion(registration);
+        if (current is not { } number || !state.ToSnapshot(name).IsServable(number))
+            return null;
+        var champion = await readVersion(number, cancellationToken);
+        return new PromotionChampion(number, champion.Evaluations, champion.Warnings);
+    }
+
+    private async Task<ModelSuccession> DecideSuccessionAsync(
+        ModelRegistration registration,
+        PromotionDecision? decision,
+        CancellationToken cancellationToken
+    )
+    {
+        var model = state.ToSnapshot(name);
+        Dictionary<int, ModelSignature> signatures = [];
+        foreach (var number in ModelSuccession.Concerned(model, registration.PromotionAlias))
+            signatures[number] = (await readVersion(number, cancellationToken)).Signature;
+        var succession = ModelSuccession.Decide(
+            model,
+            state.ChampionFollows,
+            registration.Signature,
+            decision,
+            signatures
+        );
+        if (registration.Lineage.QuantizedFrom is null)
+            return succession;
+
+        // Quantization can lose accuracy, so being the newest version is not enough to get the traffic.
+        var held = FindImplicitChampion(registration);
+        var promotion = decision is null ? null : succession.Promotion;
+        return succession with
+        {
+            Promotion = promotion,
+            Held = held,
+            Follows = succession.Follows || (held is not null && promotion?.Promoted != true),
+        };
+    }
+
+    /// <summary>Returns the version that a quantized one competes with if there is no champion: the latest, which serves the requests.</summary>
+    private int? FindImplicitChampion(ModelRegistration registration) =>
+        registration.Lineage.QuantizedFrom is not null
+        && ModelAliases.Find(state.Aliases, PromotionPolicy.ChampionAlias) is null
+        && state.ToSnapshot(name).LatestVersion is > 0 and var latest
+            ? latest
+            : null;
+}
