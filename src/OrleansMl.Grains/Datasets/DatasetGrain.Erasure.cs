@@ -1,5 +1,4 @@
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Services.Erasure.Datasets;
 
@@ -28,46 +27,27 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
         if (stored.ErasedAt != expected || stored.CreatedAt != manifest.CreatedAt)
             throw new ConflictException($"Dataset {manifest.Id} was rewritten by another erasure.");
 
-        await references.AddAsync($"dataset/{manifest.Id}", FilesOf(manifest), cancellationToken);
+        await references.AddAsync(
+            $"dataset/{manifest.Id}",
+            DatasetCommits.FilesOf(manifest),
+            cancellationToken
+        );
         if (manifest.ErasedAt != expected)
             await VersionGrain(number).ReplaceAsync(manifest, cancellationToken);
 
-        var state = _state.Current;
-        if (state.Versions.Concat(state.Trashed ?? []).Any(IsOutdated))
+        if (DatasetCommits.Resize(_state.Current, manifest) is { } resized)
         {
-            await _state.CommitAsync(
-                state with
-                {
-                    Versions = [.. state.Versions.Select(Update)],
-                    Trashed = state.Trashed?.Select(Update).ToList(),
-                }
-            );
+            await _state.CommitAsync(resized);
             await _catalog.PublishAsync(BuildCatalogChange);
         }
 
         await ReleaseUnlistedAsync(number, cancellationToken);
-
-        bool IsOutdated(DatasetVersionEntry entry) =>
-            entry.Version == number && (entry.Rows, entry.Bytes) != (manifest.Rows, manifest.Bytes);
-
-        DatasetVersionEntry Update(DatasetVersionEntry entry) =>
-            IsOutdated(entry)
-                ? entry with
-                {
-                    Rows = manifest.Rows,
-                    Bytes = manifest.Bytes,
-                    Splits = manifest.Statistics.ToDictionary(
-                        split => split.Split,
-                        split => split.Rows
-                    ),
-                }
-                : entry;
     }
 
     public async Task ReleaseUnlistedAsync(int version, CancellationToken cancellationToken)
     {
         var listed = await GetStoredVersionAsync(version, cancellationToken) is { } stored
-            ? FilesOf(stored)
+            ? DatasetCommits.FilesOf(stored)
             : [];
         var referenced = await references.ListAsync($"dataset/{Name}@", cancellationToken);
         await references.RemoveAsync(
@@ -76,15 +56,4 @@ internal sealed partial class DatasetGrain : IDatasetErasureGrain
             cancellationToken
         );
     }
-
-    private static List<ArtifactId> FilesOf(DatasetManifest manifest) =>
-        [
-            .. manifest
-                .Shards.Select(shard => shard.Artifact)
-                .Union(
-                    (manifest.ImagePacks ?? []).SelectMany(pack =>
-                        new[] { pack.Content, pack.Index }
-                    )
-                ),
-        ];
 }

@@ -4,7 +4,6 @@ using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Lineage;
-using OrleansMl.Services.Projects;
 
 namespace OrleansMl.Grains.Datasets;
 
@@ -24,7 +23,12 @@ internal sealed partial class DatasetGrain : ITrashableGrain
             return;
 
         if (!force)
-            await RequireOnlyTrashedHoldersAsync(entry.Version, cancellationToken);
+            await Holds.RequireOnlyTrashedHoldersAsync(
+                _state.Current,
+                entry.Version,
+                ServiceProvider.GetRequiredService<TrashRows>(),
+                cancellationToken
+            );
 
         var state = _state.Current;
         await _state.CommitAsync(
@@ -50,7 +54,7 @@ internal sealed partial class DatasetGrain : ITrashableGrain
             && await VersionGrain(entry.Version).GetAsync(cancellationToken) is { } manifest
         )
             await derivations.RecordAsync(
-                LineageNodeIds.Describe(Conceal(manifest)),
+                LineageNodeIds.Describe(_state.Current.Conceal(manifest)),
                 cancellationToken
             );
 
@@ -83,24 +87,6 @@ internal sealed partial class DatasetGrain : ITrashableGrain
         {
             // The version counter, the privacy budget, the protected columns and the expectations must outlive the data.
             await _state.CommitAsync(state with { Commands = [], Trashed = null });
-        }
-    }
-
-    private async Task RequireOnlyTrashedHoldersAsync(
-        int version,
-        CancellationToken cancellationToken
-    )
-    {
-        var trash = ServiceProvider.GetRequiredService<TrashRows>();
-        foreach (var hold in _state.Current.Holds.Where(hold => hold.Version == version))
-        {
-            if (
-                ResourceRefs.OfHolder(hold.Holder) is not { } holder
-                || await trash.FindAsync(holder, cancellationToken) is null
-            )
-                throw new ConflictException(
-                    $"Dataset version {Name}@{version} is needed by {projects.DescribeHolder(Name, hold)}; nothing was deleted."
-                );
         }
     }
 

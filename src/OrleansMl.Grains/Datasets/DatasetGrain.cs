@@ -36,19 +36,17 @@ internal sealed partial class DatasetGrain(
     ILogger<DatasetGrain> logger
 ) : Grain, IDatasetGrain
 {
-    private const int MaxHoldersListed = 10;
-    private const int MaxSourceLength = 500;
     private readonly DurableState<DatasetState> _state = new(storage, context, logger);
     private readonly CatalogPublisher _catalog = new(context, catalog, logger);
     private readonly DatasetOptions _options = options.Value;
 
     private string Name => this.GetPrimaryKeyString();
 
-    /// <summary>The newest version that is not blocked.</summary>
-    private DatasetVersionEntry? Newest =>
-        _state.Current.Versions.LastOrDefault(entry => entry.Verdict is not { IsBlocked: true });
+    private int LatestVersion => _state.Current.Newest()?.Version ?? 0;
 
-    private int LatestVersion => Newest?.Version ?? 0;
+    private DatasetCommits Commits => new(Name, _options, time);
+
+    private DatasetHolds Holds => new(Name, projects);
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -69,7 +67,10 @@ internal sealed partial class DatasetGrain(
             _state.Current.Commands.FirstOrDefault(c => c.CommandId == commit.CommandId) is
             { } previous
         )
-            return Conceal(await ReplayCommitAsync(previous, commit, cancellationToken));
+        {
+            var original = await ReadVersionAsync(previous.Version, cancellationToken);
+            return _state.Current.Conceal(Commits.Replay(previous, commit, original));
+        }
 
         var state = _state.Current;
         if (state.Versions.Count >= _options.VersionLimit)
@@ -81,7 +82,7 @@ internal sealed partial class DatasetGrain(
         var manifest = await BuildManifestAsync(commit, cancellationToken);
         DatasetChecks.CheckRows(manifest);
         DatasetChecks.CheckSize(manifest, _options.MaxManifestBytes);
-        var artifacts = FilesOf(manifest);
+        var artifacts = DatasetCommits.FilesOf(manifest);
         // Blocking and unblocking rows must work even if the quota is used up.
         await (
             commit.Revision is null
@@ -89,20 +90,9 @@ internal sealed partial class DatasetGrain(
                 : ReferenceAsync()
         );
 
-        var pending = new PendingCommit
-        {
-            CommandId = commit.CommandId,
-            Manifest = manifest,
-            Revision = commit.Revision,
-        };
-        if (commit.Verdict is { } verdict)
-            pending = pending with
-            {
-                Verdict = verdict with { Version = manifest.Id.Version, At = manifest.CreatedAt },
-            };
-        await _state.CommitAsync(state with { Pending = pending });
+        await _state.CommitAsync(state with { Pending = DatasetCommits.Begin(commit, manifest) });
         await CompletePendingAsync(cancellationToken);
-        return Conceal(manifest);
+        return _state.Current.Conceal(manifest);
 
         Task ReferenceAsync() =>
             references.AddAsync($"dataset/{manifest.Id}", artifacts, cancellationToken);
@@ -114,20 +104,9 @@ internal sealed partial class DatasetGrain(
         if (state is { LastVersion: 0, Privacy: null })
             return null;
 
-        var snapshot = new DatasetSnapshot
-        {
-            Name = Name,
-            LatestVersion = LatestVersion,
-            Versions = [.. state.Versions.Select(entry => entry.Version)],
-            Holds = state.Holds,
-            Latest = Policy is null ? await ReadVersionAsync(null, cancellationToken) : null,
-            Privacy = state.Privacy,
-            Expectations = state.Expectations,
-            PersonalColumns = state.PersonalColumns,
-            Verdicts = Policy is null
-                ? [.. state.Versions.Select(entry => entry.Verdict).OfType<DatasetVerdict>()]
-                : [],
-        };
+        var snapshot = state.ToSnapshot(Name);
+        if (!IsPrivate)
+            snapshot = snapshot with { Latest = await ReadVersionAsync(null, cancellationToken) };
         return projects.HideHolders(snapshot, ChangeNotes.Grant);
     }
 
@@ -181,31 +160,8 @@ internal sealed partial class DatasetGrain(
             throw version is { } number ? VersionNotFound(number) : DatasetNotFound();
 
         await RequireUnpinnedAsync(version, cancellationToken);
-        var toDelete = state
-            .Versions.Where(entry => version is null || entry.Version == version)
-            .Select(entry => entry.Version)
-            .ToList();
-        var holders = state
-            .Holds.Where(hold => toDelete.Contains(hold.Version))
-            .Select(hold => $"{projects.DescribeHolder(Name, hold)} (version {hold.Version})")
-            .Distinct()
-            .ToList();
-        if (holders.Count > 0)
-            throw new ConflictException(
-                $"Dataset '{Name}'{(version is null ? "" : $" version {version}")} is needed by {string.Join(", ", holders.Take(MaxHoldersListed))}{(holders.Count > MaxHoldersListed ? $" and {holders.Count - MaxHoldersListed} more" : "")}; nothing was deleted."
-            );
-
-        if (toDelete.Count > 0)
-            await _state.CommitAsync(
-                state with
-                {
-                    Versions =
-                    [
-                        .. state.Versions.Where(entry => !toDelete.Contains(entry.Version)),
-                    ],
-                    Deleting = [.. state.Deleting, .. toDelete],
-                }
-            );
+        if (Holds.DeleteUnheld(state, version) is { } next)
+            await _state.CommitAsync(next);
 
         await CompleteDeletionsAsync(cancellationToken);
         await _catalog.PublishAsync(BuildCatalogChange);
@@ -225,47 +181,7 @@ internal sealed partial class DatasetGrain(
             DatasetChecks.CheckAppend(parent, commit);
         }
 
-        var id = new DatasetVersionId(Name, _state.Current.LastVersion + 1);
-        DatasetShard[] shards =
-        [
-            .. (commit.ParentShards ?? parent?.Shards ?? []).SkipLast(commit.Rewrites),
-            .. commit.NewShards.Select(shard =>
-                commit.Revision is not null && shard.SinceVersion > 0
-                    ? shard
-                    : shard with
-                    {
-                        SinceVersion = id.Version,
-                    }
-            ),
-        ];
-
-        var packs = Core.Datasets.DatasetSchemas.HasImageFiles(commit.Schema)
-            ? commit.ImagePacks
-            : null;
-        return new DatasetManifest
-        {
-            Id = id,
-            Parent = commit.AppendTo,
-            Schema = commit.Schema,
-            Shards = shards,
-            ImagePacks = packs,
-            Splits = commit.Splits,
-            Statistics = commit.Statistics,
-            Rows = shards.Sum(shard => shard.Rows),
-            Bytes = shards.Sum(shard => shard.Bytes) + (packs?.Sum(pack => pack.Bytes) ?? 0),
-            Source = Policy is null ? commit.Source : "",
-            CreatedAt = time.GetUtcNow(),
-            Lineage = commit.Lineage,
-            // The hashes of the imported files would appear in the lineage.
-            Origin = Policy is null ? commit.Origin : null,
-            Reading = commit.Reading,
-            Form = commit.Form,
-            PersonalData = commit.PersonalData is [_, ..]
-                ? commit.PersonalData
-                : parent?.PersonalData,
-            Events = commit.Events ?? parent?.Events,
-            Anomalies = commit.Verdict?.Anomalies ?? [],
-        };
+        return Commits.BuildManifest(_state.Current, commit, parent);
     }
 
     private async Task<DatasetManifest> GetAppendParentAsync(
@@ -299,49 +215,7 @@ internal sealed partial class DatasetGrain(
         // Subscribers read the dataset only after this call has returned.
         await notices.NotifyAsync(Notices.Data(Name), cancellationToken);
 
-        var state = _state.Current;
-        var entry = new DatasetVersionEntry
-        {
-            Version = manifest.Id.Version,
-            Rows = manifest.Rows,
-            Bytes = manifest.Bytes,
-            Columns = manifest.Schema.Count,
-            Splits = manifest.Statistics.ToDictionary(split => split.Split, split => split.Rows),
-            Source =
-                manifest.Source.Length > MaxSourceLength
-                    ? manifest.Source[..MaxSourceLength]
-                    : manifest.Source,
-            CreatedAt = manifest.CreatedAt,
-            Verdict = pending.Verdict,
-        };
-
-        await _state.CommitAsync(
-            state with
-            {
-                LastVersion = manifest.Id.Version,
-                CreatedAt = state.LastVersion == 0 ? manifest.CreatedAt : state.CreatedAt,
-                Versions =
-                [
-                    .. WithVerdicts(state.Versions, pending.Revision?.Verdicts ?? []),
-                    entry,
-                ],
-                Pending = null,
-                Privacy = WithDeclaredRows(entry),
-                PersonalColumns = state.PersonalColumnsAfter(pending),
-                Commands =
-                [
-                    .. state.Commands.Skip(
-                        Math.Max(0, state.Commands.Count - _options.RecentCommands + 1)
-                    ),
-                    new DatasetCommand
-                    {
-                        CommandId = pending.CommandId,
-                        Version = manifest.Id.Version,
-                    },
-                ],
-            }
-        );
-
+        await _state.CommitAsync(Commits.Complete(_state.Current, pending));
         LogCommitted(manifest.Id, manifest.Rows, manifest.Bytes);
         await _catalog.PublishAsync(BuildCatalogChange);
     }
@@ -361,68 +235,7 @@ internal sealed partial class DatasetGrain(
         await _state.CommitAsync(_state.Current with { Deleting = [] });
     }
 
-    /// <summary>Returns the original response to a retried commit.</summary>
-    private async Task<DatasetManifest> ReplayCommitAsync(
-        DatasetCommand previous,
-        DatasetCommit commit,
-        CancellationToken cancellationToken
-    )
-    {
-        var manifest = await ReadVersionAsync(previous.Version, cancellationToken);
-        if (manifest is null)
-            throw new ConflictException(
-                $"Command '{previous.CommandId}' created {Name}@{previous.Version}, which has since been deleted. To import the data again, repeat the import with a new command ID."
-            );
-
-        var hasSameShards = manifest
-            .Shards.Where(shard => shard.SinceVersion == previous.Version)
-            .Select(shard => shard.Artifact)
-            .SequenceEqual(commit.NewShards.Select(shard => shard.Artifact));
-        return hasSameShards
-            ? manifest
-            : throw new ConflictException(
-                $"Command id '{previous.CommandId}' was already used for a different command on dataset '{Name}'; choose a new id for a new command."
-            );
-    }
-
-    private CatalogChange BuildCatalogChange()
-    {
-        var state = _state.Current;
-        if (state.Versions is not [.., var last])
-            return new CatalogChange(CatalogKinds.Dataset, Name, null);
-
-        var newest = Newest ?? last;
-        int[] blocked =
-        [
-            .. state
-                .Versions.Where(entry => entry.Verdict is { IsBlocked: true })
-                .Select(entry => entry.Version),
-        ];
-        return CatalogChange.Upsert(
-            CatalogPublisher.Row(
-                CatalogKinds.Dataset,
-                Name,
-                "",
-                state.CreatedAt,
-                Conceal(
-                    new DatasetSummary
-                    {
-                        Name = Name,
-                        LatestVersion = newest.Version,
-                        Versions = state.Versions.Count,
-                        Rows = newest.Rows,
-                        Bytes = newest.Bytes,
-                        Columns = newest.Columns,
-                        Splits = newest.Splits,
-                        Source = newest.Source,
-                        CreatedAt = state.CreatedAt,
-                        UpdatedAt = newest.CreatedAt,
-                        BlockedVersions = blocked.Length > 0 ? blocked : null,
-                    }
-                )
-            )
-        );
-    }
+    private CatalogChange BuildCatalogChange() => _state.Current.ToCatalogChange(Name);
 
     private Task<DatasetManifest?> ReadVersionAsync(
         int? version,

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Training.Diagnostics;
 using OrleansMl.Contracts.Trust;
@@ -25,14 +23,14 @@ internal sealed partial class TrainingRunGrain
         if (await BeginAsync([slot], leaseId, cancellationToken) is null)
             return null;
 
-        var error = DescribeMissingDataset(Spec);
+        var error = Inputs.MissingDatasetMessage;
         try
         {
             if (
-                await TryHoldAsync(cancellationToken)
-                && await GetDatasetAsync(Spec, cancellationToken) is { } dataset
+                await Inputs.TryHoldAsync(cancellationToken)
+                && await Inputs.GetDatasetAsync(cancellationToken) is { } dataset
             )
-                return CreateAssignment(dataset);
+                return RunCheckpoints.CreateAssignment(RunId, State, dataset);
         }
         catch (AccessRefusedException denial)
         {
@@ -102,7 +100,7 @@ internal sealed partial class TrainingRunGrain
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            LogDropFailed(error, Id);
+            logger.LogDropFailed(error, Id);
         }
         return directive;
     }
@@ -147,43 +145,16 @@ internal sealed partial class TrainingRunGrain
         if (report.Checkpoint is null)
             return State;
 
-        var checkpoint = JsonSerializer.Deserialize<CheckpointReference>(
-            report.Checkpoint,
-            ContractsJson.Options
-        )!;
-        if (checkpoint.Step < 1 || checkpoint.Bytes < 1)
-            throw new InvalidInputException(
-                $"run '{Id}': a checkpoint's step and size must both be at least 1, but the step is {checkpoint.Step} and the size is {checkpoint.Bytes} bytes."
-            );
-        if (
-            State.Checkpoints.Any(kept =>
-                kept.Reference.Artifact == checkpoint.Artifact
-                && kept.Reference.Step == checkpoint.Step
-            )
-        )
+        var checkpoint = RunCheckpoints.Parse(Id, report.Checkpoint);
+        if (RunCheckpoints.Contains(State, checkpoint))
             return State;
 
         // Add the reference before the state names the checkpoint, so that it cannot be garbage-collected. Old ones are removed last.
         await References.AddAsync(Owner, [checkpoint.Artifact], CancellationToken.None);
 
-        var keep = State
-            .Checkpoints.Where(kept => kept.Reference.Step < checkpoint.Step)
-            .Append(
-                new KeptCheckpoint
-                {
-                    Reference = checkpoint with { CreatedAt = Now },
-                    TrainingSeconds = _elapsedSeconds,
-                }
-            )
-            .TakeLast(Spec.KeepCheckpoints)
-            .ToList();
-        var dropped = State
-            .Checkpoints.Select(kept => kept.Reference.Artifact)
-            .Concat(_areDroppedRemoved ? [] : State.Dropped)
-            .Except(keep.Select(kept => kept.Reference.Artifact))
-            .ToList();
+        var next = RunCheckpoints.Add(State, checkpoint, _elapsedSeconds, _areDroppedRemoved, Now);
         _areDroppedRemoved = false;
-        return State with { Checkpoints = keep, Dropped = dropped };
+        return next;
     }
 
     private async Task StoreAsync(TrainingDiagnostics diagnostics)
@@ -197,44 +168,10 @@ internal sealed partial class TrainingRunGrain
             await References.RemoveAsync(Owner, [replaced], CancellationToken.None);
     }
 
-    private AttemptAssignment CreateAssignment(DatasetManifest dataset)
-    {
-        // A retry under the same lease must receive the same assignment, including the checkpoint that the attempt started from.
-        var fromStep = State.Attempts is [.., var attempt] ? attempt.FromStep : 0;
-        var newest = State.Checkpoints is [.., var last] ? last : null;
-        var resume =
-            fromStep == 0
-                ? null
-                : State.Checkpoints.FirstOrDefault(kept => kept.Reference.Step == fromStep)
-                    ?? newest;
-
-        return new AttemptAssignment
-        {
-            Run = RunId,
-            Attempt = State.Attempt,
-            Spec = Spec,
-            Dataset = dataset,
-            ResumeFrom = resume?.Reference,
-            TrainingSecondsBefore = resume?.TrainingSeconds ?? 0,
-        };
-    }
-
     private void DeactivateAsStale(StaleAttemptException error, int attempt)
     {
-        LogFenced(error, Id, attempt);
+        logger.LogFenced(error, Id, attempt);
         DisconnectWaiters();
         DeactivateOnIdle();
     }
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "Run {Run} could not delete its older checkpoints; will retry at the next checkpoint."
-    )]
-    private partial void LogDropFailed(Exception error, string run);
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "Run {Run}: attempt {Attempt} is fenced off by a newer one; this activation is stale and will deactivate."
-    )]
-    private partial void LogFenced(Exception error, string run, int attempt);
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Deletion;
 
 namespace OrleansMl.Grains.Training;
 

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
@@ -74,6 +73,8 @@ internal sealed partial class TrainingRunGrain(
 
     private TrainingRunSpec Spec => State.Spec!;
 
+    private RunInputs Inputs => InputsOf(Spec);
+
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         (_progress, _elapsedSeconds) = (State.Progress, State.TrainingSeconds);
@@ -102,7 +103,7 @@ internal sealed partial class TrainingRunGrain(
             );
 
         if (State.Phase is TrainingRunPhase.Queued)
-            await TryHoldAsync(cancellationToken);
+            await Inputs.TryHoldAsync(cancellationToken);
         await PublishAndEnqueueAsync(cancellationToken);
         return await DescribeAsync(cancellationToken);
     }
@@ -111,7 +112,7 @@ internal sealed partial class TrainingRunGrain(
     {
         await RegisterAsync(cancellationToken);
         if (Exists && State.Phase is TrainingRunPhase.Queued)
-            await TryHoldAsync(cancellationToken);
+            await Inputs.TryHoldAsync(cancellationToken);
         return await base.RepairAsync(cancellationToken);
     }
 
@@ -128,37 +129,23 @@ internal sealed partial class TrainingRunGrain(
             Initiators = Initiators.AddTo(State.Initiators ?? [Spec.SubmittedBy]),
         };
 
-    protected override async Task HoldAsync(CancellationToken cancellationToken)
-    {
-        await Dataset(Spec)
-            .HoldAsync(
-                new DatasetHold { Holder = Owner, Version = Spec.Dataset.Version },
-                cancellationToken
-            );
+    // One privacy charge pays for one chain of checkpoints and one result. Attempts resume from the newest checkpoint and stale ones
+    // cannot write, so the steps that a crash loses were never revealed.
+    protected override Task AuthorizeResumeAsync(CancellationToken cancellationToken) =>
+        Spec.Privacy is not null && State.Weights is not null
+            ? throw new ConflictException(
+                $"Run '{Id}' cannot be resumed: it has already published its weights. Further training would break its differential privacy guarantee. Submit a new run."
+            )
+            : Task.CompletedTask;
 
-        // The warm-start version or an encoder may be deleted while the run is queued, but every attempt needs its files.
-        if (Spec.Start is { } start)
-            await References.AddAsync(Owner, [start.Onnx, start.Weights], cancellationToken);
-        if (Spec.Encoders is { } encoders)
-            await References.AddAsync(
-                Owner,
-                [.. encoders.Select(encoder => encoder.Onnx).Distinct()],
-                cancellationToken
-            );
-    }
+    protected override Task HoldAsync(CancellationToken cancellationToken) =>
+        Inputs.HoldAsync(cancellationToken);
 
     protected override async Task ReleaseInputsAsync()
     {
-        await Dataset(Spec).ReleaseAsync(Owner, CancellationToken.None);
-        if (State.Phase is not TrainingRunPhase.Succeeded)
-            return;
-
-        // No further attempt needs the files of other versions, and holding them would keep those versions from being purged.
-        var borrowed = (Spec.Encoders ?? [])
-            .Select(encoder => encoder.Onnx)
-            .Concat(Spec.Start is { } start ? [start.Onnx, start.Weights] : []);
-        if (borrowed.Where(file => file != State.Weights).ToList() is { Count: > 0 } files)
-            await References.RemoveAsync(Owner, files, CancellationToken.None);
+        await Inputs.ReleaseDatasetAsync();
+        if (State.Phase is TrainingRunPhase.Succeeded)
+            await Inputs.ReleaseModelFilesAsync(State);
     }
 
     protected override async Task PurgeRecordsAsync(
@@ -196,7 +183,13 @@ internal sealed partial class TrainingRunGrain(
         )
         {
             GrainTelemetry.AttemptsEnded.Add(1, GrainTelemetry.Tag("outcome", attempt.Outcome));
-            LogAttemptEnded(Id, attempt.Number, attempt.Outcome, course.Phase, attempt.Error ?? "");
+            logger.LogAttemptEnded(
+                Id,
+                attempt.Number,
+                attempt.Outcome,
+                course.Phase,
+                attempt.Error ?? ""
+            );
         }
         if (course.IsEnded && !before.IsEnded)
             GrainTelemetry.RunsEnded.Add(1, GrainTelemetry.Tag("phase", State.Phase));
@@ -216,45 +209,14 @@ internal sealed partial class TrainingRunGrain(
         return Snapshot();
     }
 
-    protected override TrainingRunSnapshot Snapshot()
-    {
-        var state = State;
-        return new TrainingRunSnapshot
-        {
-            Id = RunId,
-            Spec = state.Spec!,
-            Phase = state.Phase,
-            Attempt = state.Attempt,
-            QueuePosition = state.Phase is TrainingRunPhase.Queued ? _position : null,
-            WaitingReason = state.Phase is TrainingRunPhase.Queued ? _waitingReason : null,
-            Progress = _progress,
-            Attempts = state.Attempts,
-            Checkpoints = [.. state.Checkpoints.Select(kept => kept.Reference)],
-            Evaluations = state.Evaluations,
-            Version = state.Version,
-            Promotion = state.Promotion,
-            Error = state.Error,
-            SubmittedAt = state.SubmittedAt,
-            StartedAt = state.StartedAt,
-            EndedAt = state.EndedAt,
-            TrainingSeconds = _elapsedSeconds,
-            Weights = state.Weights,
-            CancelRequested = state.CancelRequested,
-            Notes = state.Notes,
-            Warnings = state.Warnings,
-            Diagnostics = state.Diagnostics,
-        };
-    }
+    protected override TrainingRunSnapshot Snapshot() =>
+        RunViews.Snapshot(RunId, State, _progress, _elapsedSeconds, _position, _waitingReason);
 
     private async Task CreateAsync(TrainingRunSpec spec, CancellationToken cancellationToken)
     {
         RequireUnusedId();
         RunSpecs.Check(Id, spec, _options.MaxConfigLength);
-        // The charge is durable before the run exists. A run's ID is never reused, so repeating it after a crash is safe.
-        if (spec.DatasetPolicy is not null)
-            await Dataset(spec).ChargeAsync(CreateCharge(spec), cancellationToken);
-        if (await GetDatasetAsync(spec, cancellationToken) is null)
-            throw new NotFoundException(DescribeMissingDataset(spec));
+        await InputsOf(spec).AdmitAsync(cancellationToken);
 
         await CommitAsync(
             new TrainingRunState
@@ -266,35 +228,6 @@ internal sealed partial class TrainingRunGrain(
         );
     }
 
-    /// <summary>Holds the inputs. Returns false if the dataset version was deleted before the first hold; the next attempt then fails the run.</summary>
-    private async Task<bool> TryHoldAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await HoldAsync(cancellationToken);
-            return true;
-        }
-        catch (NotFoundException)
-        {
-            return false;
-        }
-    }
-
-    private IDatasetGrain Dataset(TrainingRunSpec spec) =>
-        GrainFactory.GetGrain<IDatasetGrain>(spec.Dataset.Name);
-
-    private static string DescribeMissingDataset(TrainingRunSpec spec) =>
-        $"Dataset version {spec.Dataset} was not found; import it first.";
-
-    [LoggerMessage(
-        LogLevel.Information,
-        "Attempt {Attempt} of run {Run} ended: {Outcome}; the run is {Phase}. {Error}"
-    )]
-    private partial void LogAttemptEnded(
-        string run,
-        int attempt,
-        AttemptOutcome outcome,
-        WorkPhase phase,
-        string error
-    );
+    private RunInputs InputsOf(TrainingRunSpec spec) =>
+        new(Id, Owner, spec, GrainFactory, References);
 }

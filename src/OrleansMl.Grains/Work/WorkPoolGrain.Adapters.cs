@@ -5,7 +5,7 @@ using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
 
-// The released interfaces speak of training runs. These methods translate between them and the pool's tasks, and decide nothing.
+// Adapts the released interfaces, which know only training runs, to the pool's tasks.
 internal sealed partial class WorkPoolGrain
 {
     public Task EnqueueAsync(
@@ -48,40 +48,9 @@ internal sealed partial class WorkPoolGrain
     public Task<TrainingPoolSnapshot> GetAsync(CancellationToken cancellationToken) =>
         Task.FromResult(
             ChangeNotes.Filter(
-                new TrainingPoolSnapshot
-                {
-                    Slots = [.. _leasing.Slots(time.GetUtcNow()).Select(ToReleasedSlot)],
-                    Queue =
-                    [
-                        .. _leasing
-                            .Queue.Select(waiting => ToRunId(waiting.Work))
-                            .OfType<TrainingRunId>(),
-                    ],
-                    QueueLimit = _options.QueueLimit,
-                    WorkSlots = _leasing.WorkSlots(time.GetUtcNow()),
-                }
+                PoolSnapshots.Create(_leasing, _options.QueueLimit, time.GetUtcNow())
             )
         );
-
-    /// <summary>Moves the holder's key into the field that the released snapshot has for its type.</summary>
-    private static SlotSnapshot ToReleasedSlot(SlotSnapshot slot)
-    {
-        if (!WorkKey.TryParse(slot.Work, null, out var holder))
-            return slot;
-        return ToRunId(holder) is { } run
-            ? slot with
-            {
-                Run = run,
-                Work = null,
-            }
-            : slot with
-            {
-                Work = holder.Id,
-            };
-    }
-
-    private static TrainingRunId? ToRunId(WorkKey work) =>
-        work.Type == WorkKey.RunType ? new TrainingRunId(work.Id) : null;
 
     private static PooledWork ToPooledWork(
         TrainingRunId run,

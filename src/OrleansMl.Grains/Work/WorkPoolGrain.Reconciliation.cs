@@ -1,5 +1,4 @@
 using OrleansMl.Contracts.Work;
-using OrleansMl.Core.Operations;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Grains.Work;
@@ -7,22 +6,6 @@ namespace OrleansMl.Grains.Work;
 // Reconciliation: recovers tasks that the catalogue lists as active but that the pool has lost track of.
 internal sealed partial class WorkPoolGrain
 {
-    private const int ReconcilePage = 1_000;
-
-    // The grain types that run tasks, each with its catalogue kind.
-    private static readonly (string Type, string Kind)[] Kinds =
-    [
-        (WorkKey.RunType, CatalogKinds.TrainingRun),
-        ("inference-job", CatalogKinds.InferenceJob),
-        ("work", CatalogKinds.Work),
-    ];
-    private static readonly string[] ActiveStatuses =
-    [
-        nameof(WorkPhase.Queued),
-        nameof(WorkPhase.Running),
-        nameof(WorkPhase.Registering),
-    ];
-
     // A cancelled attempt has no lease while it saves its last checkpoint. Until the time noted here, it does not count as lost.
     private readonly Dictionary<WorkKey, DateTimeOffset> _stoppingUntil = [];
     private bool _reconciling;
@@ -37,10 +20,11 @@ internal sealed partial class WorkPoolGrain
 
         try
         {
-            foreach (var (type, kind) in Kinds)
+            foreach (var (type, kind) in ActiveTasks.Kinds)
             {
+                var rows = await ActiveTasks.ListAsync(catalog, kind, _stopped);
                 // The catalogue lists newest first; reverse it to preserve submission order.
-                foreach (var row in Enumerable.Reverse(await ListAsync(kind)))
+                foreach (var row in Enumerable.Reverse(rows))
                     await RepairAsync(new WorkKey(type, row.Key), row.Status);
             }
         }
@@ -55,24 +39,9 @@ internal sealed partial class WorkPoolGrain
         }
     }
 
-    private async Task<List<CatalogEntry>> ListAsync(string kind)
-    {
-        List<CatalogEntry> rows = [];
-        while (true)
-        {
-            var page = await catalog.ListAsync(
-                new CatalogQuery(kind, ActiveStatuses, Offset: rows.Count, Limit: ReconcilePage),
-                _stopped
-            );
-            rows.AddRange(page);
-            if (page.Count < ReconcilePage)
-                return rows;
-        }
-    }
-
     private async Task RepairAsync(WorkKey work, string status)
     {
-        if (MatchesPoolState(work, status))
+        if (ActiveTasks.MatchesPool(_leasing, work, status))
             return;
 
         try
@@ -103,12 +72,5 @@ internal sealed partial class WorkPoolGrain
         {
             LogRepairFailed(error, work);
         }
-    }
-
-    private bool MatchesPoolState(WorkKey work, string status)
-    {
-        if (_leasing.FindLease(work) is not null)
-            return status != nameof(WorkPhase.Registering);
-        return _leasing.Knows(work) && status == nameof(WorkPhase.Queued);
     }
 }

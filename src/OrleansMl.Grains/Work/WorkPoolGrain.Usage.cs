@@ -1,12 +1,11 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Work;
-using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
 
-// What the pool reports about itself: waiting reasons, usage by project, and the gauges for autoscalers.
+// Waiting reasons and usage by project.
 internal sealed partial class WorkPoolGrain : IPoolQueries
 {
     // Usage is part of every write. This bounds what a silo failure loses while long tasks run and nothing else changes.
@@ -47,17 +46,6 @@ internal sealed partial class WorkPoolGrain : IPoolQueries
         catch (UnavailableException error)
         {
             LogSaveFailed(error);
-        }
-    }
-
-    private static void RecordDemand(Func<string, SlotDemand> getDemand)
-    {
-        foreach (var accelerator in Accelerators.All)
-        {
-            var demand = getDemand(accelerator);
-            var tag = GrainTelemetry.Tag("accelerator", accelerator);
-            GrainTelemetry.QueueDepth.Record(demand.Queued, tag);
-            GrainTelemetry.SlotsBusy.Record(demand.Busy, tag);
         }
     }
 }

@@ -75,7 +75,7 @@ internal sealed partial class WorkPoolGrain(
         _writtenAt = now;
         _savedRevision = _leasing.Revision;
         _reconcileAt = now;
-        RecordGauges(_leasing.Queue.Count, _leasing.Leases.Count);
+        PoolGauges.RecordSize(_leasing.Queue.Count, _leasing.Leases.Count);
 
         this.RegisterGrainTimer(
             OnTickAsync,
@@ -93,8 +93,8 @@ internal sealed partial class WorkPoolGrain(
     )
     {
         // Reset the gauges; the next activation, possibly on another silo, reports them.
-        RecordGauges(0, 0);
-        RecordDemand(_ => default);
+        PoolGauges.RecordSize(0, 0);
+        PoolGauges.RecordDemand(_ => default);
         return _stopping.CancelAsync();
     }
 
@@ -163,7 +163,7 @@ internal sealed partial class WorkPoolGrain(
     {
         RequestDispatch();
         _ = TrySaveAsync();
-        RecordDemand(_leasing.Demand);
+        PoolGauges.RecordDemand(_leasing.Demand);
         _ = SaveUsageAsync();
         if (!_reconciling && time.GetUtcNow() >= _reconcileAt)
             _ = ReconcileAsync();
@@ -378,7 +378,7 @@ internal sealed partial class WorkPoolGrain(
             }
         );
         _savedRevision = revision;
-        RecordGauges(_leasing.Queue.Count, _leasing.Leases.Count);
+        PoolGauges.RecordSize(_leasing.Queue.Count, _leasing.Leases.Count);
 
         // A pool of release 0.2.0 would not read the copy.
         if (
@@ -389,12 +389,6 @@ internal sealed partial class WorkPoolGrain(
             await _backlog.CommitAsync(copy);
             _entriesWritten = 0;
         }
-    }
-
-    private static void RecordGauges(int queue, int leases)
-    {
-        GrainTelemetry.Queue.Record(queue);
-        GrainTelemetry.Leases.Record(leases);
     }
 
     private void RecordLostLeases(IReadOnlyList<LostLease> lost)

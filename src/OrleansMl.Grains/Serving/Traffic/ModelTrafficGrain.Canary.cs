@@ -5,8 +5,6 @@ using OrleansMl.Contracts.Serving.Traffic;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Serving.Traffic;
 using OrleansMl.Grains.Operations;
-using OrleansMl.Services.Serving;
-using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Serving.Traffic;
 
@@ -27,93 +25,17 @@ internal sealed partial class ModelTrafficGrain
         await SyncPolicyAsync(cancellationToken);
         var state = _state.Current;
         if (state.Commands.Contains(command.CommandId))
-            return Snapshot();
-
-        if (state is not { Policy.Canary: { } policy, Canary: { } status } || !IsActive(status))
-            throw new ConflictException(ExplainNoActiveCanary(state));
-        if (command.Action != CanaryAction.RollBack && status.Phase != CanaryPhase.Running)
-            throw new ConflictException(
-                $"The canary of model '{Model}' has finished all its rollout steps. The only action still available is a rollback."
-            );
-
-        var move = command.Action switch
-        {
-            CanaryAction.Advance => status.Step + 1 < policy.Steps.Count
-                ? CanaryMove.Advance
-                : CanaryMove.Promote,
-            CanaryAction.Promote => CanaryMove.Promote,
-            CanaryAction.RollBack => CanaryMove.RollBack,
-            _ => throw new InvalidInputException(
-                $"action: expected advance, promote or rollBack, got {command.Action}."
-            ),
-        };
+            return Analysis.Snapshot();
 
         await ApplyAsync(
-            move,
+            CanaryTransitions.ToMove(Model, state, command),
             command.Reason.Length == 0 ? "requested manually" : command.Reason,
             ChangeNotes.CallerOr(command.By),
             command.CommandId,
             cancellationToken
         );
         await CompleteAliasMoveAsync(cancellationToken);
-        return Snapshot();
-    }
-
-    private string ExplainNoActiveCanary(ModelTrafficState state) =>
-        state switch
-        {
-            { Canary: { Phase: CanaryPhase.Promoted } promoted, Policy.Canary: { } policy } =>
-                $"The canary of model '{Model}' was already promoted: {promoted.Reason}. To return to version {promoted.Stable}, run 'oml model alias {Model} {policy.Alias} {promoted.Stable}'.",
-            { Canary: { } ended } =>
-                $"The canary of model '{Model}' was already rolled back: {ended.Reason}.",
-            { Policy.Split.Count: > 0 } or { Policy.Bandit: not null } =>
-                $"Model '{Model}' uses a traffic split or a bandit, not a canary. To stop dividing its traffic, run 'oml model traffic set {Model} --none'. Requests then go to the champion version. If the model has no champion, they go to the latest version.",
-            _ =>
-                $"Model '{Model}' has no canary; set one in its serving policy. To return to an earlier version, run 'oml model alias {Model} champion VERSION'.",
-        };
-
-    private static bool IsActive(CanaryStatus? canary) =>
-        canary is { Phase: not (CanaryPhase.Promoted or CanaryPhase.RolledBack) };
-
-    private static (ModelTrafficState State, string How) BeginCanary(
-        ModelTrafficState state,
-        CanaryPolicy policy,
-        ModelSnapshot model,
-        DateTimeOffset now
-    )
-    {
-        int candidate;
-        try
-        {
-            candidate = ModelRoutes.Resolve(model, policy.Version).Version;
-        }
-        catch (NotFoundException error)
-        {
-            return (state, $"no canary was started: {error.Message}");
-        }
-
-        if (!model.Aliases.TryGetValue(policy.Alias, out var stable) || stable == candidate)
-            return (
-                state,
-                $"no canary was started: alias '{policy.Alias}' {(stable == 0 ? "points to no version" : $"already points to version {stable}")}"
-            );
-
-        return (
-            state with
-            {
-                Canary = new CanaryStatus
-                {
-                    Phase = CanaryPhase.Running,
-                    Stable = stable,
-                    Candidate = candidate,
-                    Step = 0,
-                    Share = policy.Steps[0],
-                    Since = now,
-                    Reason = "the canary started",
-                },
-            },
-            $"version {candidate} starts as a canary against version {stable} with {policy.Steps[0]:P1} of requests"
-        );
+        return Analysis.Snapshot();
     }
 
     /// <summary>Applies the canary rules until they require no further action.</summary>
@@ -124,20 +46,20 @@ internal sealed partial class ModelTrafficGrain
             await CompleteAliasMoveAsync(cancellationToken);
             if (
                 _state.Current is not { Policy.Canary: { } policy, Canary: { } status } state
-                || !IsActive(status)
+                || !CanaryTransitions.IsActive(status)
             )
                 return;
 
             var model = await FindModelAsync(cancellationToken);
-            var stable = Arm(state.StepArms, status.Stable);
+            var stable = ExperimentAnalysis.Arm(state.StepArms, status.Stable);
             var verdict = CanaryRules.Evaluate(
                 policy,
                 status,
                 new CanaryEvidence(
                     stable.Requests >= policy.MinRequests ? stable : state.Baseline ?? stable,
-                    Arm(state.StepArms, status.Candidate),
-                    Outcome(status.Stable),
-                    Outcome(status.Candidate),
+                    ExperimentAnalysis.Arm(state.StepArms, status.Candidate),
+                    ExperimentAnalysis.Outcome(_outcomes, status.Stable),
+                    ExperimentAnalysis.Outcome(_outcomes, status.Candidate),
                     model.Aliases.GetValueOrDefault(policy.Alias)
                 ),
                 time.GetUtcNow()
@@ -157,47 +79,14 @@ internal sealed partial class ModelTrafficGrain
     )
     {
         var state = _state.Current;
-        var (policy, status) = (state.Policy!.Canary!, state.Canary!);
-        var now = time.GetUtcNow();
-        var stable = Arm(state.StepArms, status.Stable);
-
-        var next = status with { Since = now, Reason = reason };
-        (next, var kind) = move switch
-        {
-            CanaryMove.Advance => (
-                next with
-                {
-                    Step = status.Step + 1,
-                    Share = policy.Steps[status.Step + 1],
-                },
-                "step"
-            ),
-            CanaryMove.Promote => (
-                next with
-                {
-                    Phase = CanaryPhase.Promoting,
-                    Step = policy.Steps.Count,
-                    Share = 1,
-                },
-                "promoting"
-            ),
-            CanaryMove.Settle => (next with { Phase = CanaryPhase.Promoted }, "settled"),
-            CanaryMove.GiveWay => RolledBackWithoutAliasMove(next),
-            // The alias has not moved before promotion, so there is nothing to restore.
-            CanaryMove.RollBack when status.Phase == CanaryPhase.Running =>
-                RolledBackWithoutAliasMove(next),
-            _ => (next with { Phase = CanaryPhase.RollingBack, Share = 0 }, "rolling-back"),
-        };
-
-        var changed = state with
-        {
-            Canary = next,
-            StepArms = [],
-            Baseline = stable.Requests >= policy.MinRequests ? stable : state.Baseline,
-            Commands = commandId is null
-                ? state.Commands
-                : [.. state.Commands.TakeLast(MaxCommands - 1), commandId],
-        };
+        var (changed, kind) = CanaryTransitions.Apply(
+            state,
+            move,
+            reason,
+            commandId,
+            time.GetUtcNow()
+        );
+        var (status, next) = (state.Canary!, changed.Canary!);
 
         var text =
             move == CanaryMove.Advance
@@ -328,10 +217,6 @@ internal sealed partial class ModelTrafficGrain
             LogUnrecorded(auditEntry.Request, error);
         }
     }
-
-    private static (CanaryStatus Status, string Kind) RolledBackWithoutAliasMove(
-        CanaryStatus status
-    ) => (status with { Phase = CanaryPhase.RolledBack, Share = 0 }, "rolled-back");
 
     private static string Describe(CanaryStatus status) =>
         $"{status.Phase} with {status.Share:P1} on version {status.Candidate}";

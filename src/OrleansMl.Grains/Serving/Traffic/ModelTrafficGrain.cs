@@ -11,7 +11,6 @@ using OrleansMl.Grains.Operations;
 using OrleansMl.Services.Deletion;
 using OrleansMl.Services.Monitoring;
 using OrleansMl.Services.Security;
-using OrleansMl.Services.Serving;
 using OrleansMl.Services.Serving.Routing;
 
 namespace OrleansMl.Grains.Serving.Traffic;
@@ -35,7 +34,6 @@ internal sealed partial class ModelTrafficGrain(
 {
     private const int MaxDecisions = 200;
     private const int MaxSources = 256;
-    private const int MaxCommands = 64;
 
     // Bounds how late a canary step ends when no traffic report arrives.
     private static readonly TimeSpan EvaluationPeriod = TimeSpan.FromSeconds(5);
@@ -47,13 +45,15 @@ internal sealed partial class ModelTrafficGrain(
 
     private string Model => this.GetPrimaryKeyString();
 
+    private ExperimentAnalysis Analysis => new(Model, _state.Current, _outcomes);
+
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
         await ReadOutcomesAsync(cancellationToken);
         this.RegisterGrainTimer(
             async token =>
             {
-                if (IsActive(_state.Current.Canary))
+                if (CanaryTransitions.IsActive(_state.Current.Canary))
                 {
                     // Without requests nothing else keeps this grain active, and the step's deadline would pass unnoticed.
                     DelayDeactivation(2 * EvaluationPeriod);
@@ -84,7 +84,7 @@ internal sealed partial class ModelTrafficGrain(
     public async Task<TrafficSnapshot> GetAsync(CancellationToken cancellationToken)
     {
         await SyncPolicyAsync(cancellationToken);
-        return Snapshot();
+        return Analysis.Snapshot();
     }
 
     public Task PurgeAsync(int? version, CancellationToken cancellationToken) =>
@@ -202,7 +202,7 @@ internal sealed partial class ModelTrafficGrain(
             Decisions = state.Decisions,
             Sources = state.Sources,
             Commands = state.Commands,
-            Ended = EndExperiment(now),
+            Ended = Analysis.EndExperiment(now),
         };
 
         var reason = policy is null
@@ -211,7 +211,12 @@ internal sealed partial class ModelTrafficGrain(
         if (policy?.Canary is { } canary)
         {
             var model = await FindModelAsync(cancellationToken);
-            (experimentState, var canaryNote) = BeginCanary(experimentState, canary, model, now);
+            (experimentState, var canaryNote) = CanaryTransitions.Begin(
+                experimentState,
+                canary,
+                model,
+                now
+            );
             reason = $"{reason}; {canaryNote}";
         }
 
@@ -250,94 +255,6 @@ internal sealed partial class ModelTrafficGrain(
                 .. state.Decisions.Take(MaxDecisions - 1),
             ],
         };
-
-    private TrafficSnapshot Snapshot()
-    {
-        var state = _state.Current;
-        var best = BestProbabilities(state);
-        return new TrafficSnapshot
-        {
-            Model = Model,
-            Experiment = state.Experiment,
-            Since = state.Experiment == 0 ? null : state.Since,
-            Policy = state.Policy,
-            Arms =
-            [
-                .. state
-                    .Arms.Select(arm => arm.Version)
-                    .Concat(_outcomes.Select(outcome => outcome.Version))
-                    .Concat(best.Keys)
-                    .Distinct()
-                    .Order()
-                    .Select(version => Statistics(state, version, best)),
-            ],
-            Shadows = state.Shadows,
-            Canary = state.Canary,
-            CanaryStepRequests = state.Canary is { } canary
-                ? Arm(state.StepArms, canary.Candidate).Requests
-                : null,
-            Decisions = state.Decisions,
-        };
-    }
-
-    private ArmStatistics Statistics(
-        ModelTrafficState state,
-        int version,
-        IReadOnlyDictionary<int, double> best
-    )
-    {
-        var arm = Arm(state.Arms, version);
-        var outcome = Outcome(version);
-        var succeeded = arm.Requests - arm.Errors;
-        return new ArmStatistics
-        {
-            Version = version,
-            Requests = arm.Requests,
-            Errors = arm.Errors,
-            MeanSeconds = succeeded == 0 ? null : arm.Seconds / succeeded,
-            P50Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.5),
-            P95Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.95),
-            P99Seconds = LatencyHistogram.Percentile(arm.Latencies, 0.99),
-            Outcomes = outcome.Count,
-            MeanOutcome = outcome.Count == 0 ? null : outcome.Sum / outcome.Count,
-            BestProbability = best.TryGetValue(version, out var probability) ? probability : null,
-        };
-    }
-
-    // Estimates each version's probability of being the best, with the posteriors that silos use for routing.
-    private IReadOnlyDictionary<int, double> BestProbabilities(ModelTrafficState state)
-    {
-        const int Draws = 10_000;
-        if (state.Policy?.Bandit is not { } bandit)
-            return new Dictionary<int, double>();
-
-        var arms = _outcomes
-            .Select(outcome => outcome.Version)
-            .Concat(state.Arms.Select(arm => arm.Version))
-            .Distinct()
-            .Order()
-            .Select(version =>
-                (version, ArmPosterior.Of(bandit, state.Policy.Outcome, Outcome(version)))
-            )
-            .ToList();
-        if (arms.Count == 0)
-            return new Dictionary<int, double>();
-
-        // A fixed seed makes the estimate reproducible for the same statistics.
-        return new ThompsonSampling(arms, 0).BestProbabilities(
-            new TrafficRandom((ulong)state.Experiment),
-            Draws
-        );
-    }
-
-    private OutcomeTally Outcome(int version) => Outcome(_outcomes, version);
-
-    private static OutcomeTally Outcome(IReadOnlyList<OutcomeTally> outcomes, int version) =>
-        outcomes.FirstOrDefault(outcome => outcome.Version == version)
-        ?? new OutcomeTally { Version = version };
-
-    private static ArmTally Arm(IReadOnlyList<ArmTally> arms, int version) =>
-        arms.FirstOrDefault(arm => arm.Version == version) ?? new ArmTally { Version = version };
 
     private static bool AreEqual(TrafficPolicy? a, TrafficPolicy? b) =>
         JsonSerializer.Serialize(a, ContractsJson.Options)

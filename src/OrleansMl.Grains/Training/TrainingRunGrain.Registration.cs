@@ -1,10 +1,8 @@
 using System.Text.Json;
-using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Work;
-using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Grains.Training;
@@ -47,9 +45,9 @@ internal sealed partial class TrainingRunGrain
         if (State.Course.RejectIfStale(result.Attempt) is { } directive)
             return directive;
 
-        result = await WarnOfBlockedRowsAsync(result, cancellationToken);
+        result = await Inputs.WarnOfBlockedRowsAsync(result, cancellationToken);
         var version = await RegisterVersionAsync(
-            CreateRegistration(Spec, result) with
+            RunViews.Registration(RunId, Owner, Spec, result) with
             {
                 CommandId = $"{Owner}/{result.Progress.Step}",
             },
@@ -72,7 +70,7 @@ internal sealed partial class TrainingRunGrain
     protected override async Task<TrainingRunState> ApplyResultAsync(string result)
     {
         var trained = JsonSerializer.Deserialize<AttemptResult>(result, ContractsJson.Options)!;
-        trained = await WarnOfBlockedRowsAsync(trained, CancellationToken.None);
+        trained = await Inputs.WarnOfBlockedRowsAsync(trained, CancellationToken.None);
         await References.AddAsync(
             Owner,
             trained.Golden is { } golden
@@ -92,29 +90,6 @@ internal sealed partial class TrainingRunGrain
         };
     }
 
-    /// <summary>Runs after training, so that it also covers a version that was blocked during the run.</summary>
-    private async Task<AttemptResult> WarnOfBlockedRowsAsync(
-        AttemptResult result,
-        CancellationToken cancellationToken
-    )
-    {
-        var source = Spec.Data?.Source ?? Spec.Dataset;
-        var message = await BlockedRows.FindWarningAsync(GrainFactory, source, cancellationToken);
-        if (message is null)
-            return result;
-
-        // Null means that the leakage checks did not run. A list would tell promotion rules that they passed.
-        if (result.Warnings is null)
-            return result with { Notes = [.. result.Notes, message] };
-
-        var warning = new TrainingWarning
-        {
-            Code = TrainingWarningCodes.BlockedData,
-            Message = message,
-        };
-        return result with { Warnings = [warning, .. result.Warnings] };
-    }
-
     /// <summary>Registers the stored result as a model version. The command id makes retries idempotent.</summary>
     private async Task RegisterAsync(CancellationToken cancellationToken)
     {
@@ -127,7 +102,7 @@ internal sealed partial class TrainingRunGrain
         try
         {
             version = await RegisterVersionAsync(
-                CreateRegistration(spec, result),
+                RunViews.Registration(RunId, Owner, spec, result),
                 cancellationToken
             );
         }
@@ -142,7 +117,7 @@ internal sealed partial class TrainingRunGrain
         }
         catch (Exception error)
         {
-            LogRegisterFailed(error, Id, _options.RegisterRetryDelay);
+            logger.LogRegisterFailed(error, Id, _options.RegisterRetryDelay);
             ScheduleRegistration(_options.RegisterRetryDelay);
             throw;
         }
@@ -177,44 +152,9 @@ internal sealed partial class TrainingRunGrain
             .RegisterVersionAsync(registration, cancellationToken);
     }
 
-    private ModelRegistration CreateRegistration(TrainingRunSpec spec, AttemptResult result) =>
-        new()
-        {
-            CommandId = Owner,
-            Onnx = result.Onnx,
-            Weights = result.Weights,
-            Golden = result.Golden,
-            Signature = result.Signature,
-            Lineage = new ModelLineage
-            {
-                Dataset = spec.Dataset,
-                Data = spec.Data,
-                Run = RunId,
-                Attempt = result.Attempt,
-                Config = spec.Config,
-                DataDecides = spec.DataDecides,
-                UsesRevisedDefaults = spec.UsesRevisedDefaults,
-                Parent = spec.Start?.Version,
-                Encoders = spec.Encoders?.Select(encoder => encoder.Version).Distinct().ToArray(),
-                Privacy = spec.Privacy,
-            },
-            Evaluations = result.Evaluations,
-            Notes = result.Notes,
-            Warnings = result.Warnings,
-            PromotionRules = spec.PromotionRules,
-            PromotionAlias = spec.PromotionAlias,
-            RegisteredBy = Owner,
-        };
-
     private void ScheduleRegistration(TimeSpan delay) =>
         _registerTimer ??= this.RegisterGrainTimer(
             RegisterAsync,
             new GrainTimerCreationOptions(delay, _options.RegisterRetryDelay) { KeepAlive = true }
         );
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The model of run {Run} could not be registered; trying again in {Delay}."
-    )]
-    private partial void LogRegisterFailed(Exception error, string run, TimeSpan delay);
 }

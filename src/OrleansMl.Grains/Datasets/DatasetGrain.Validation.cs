@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
 using OrleansMl.Core.Validation;
 using OrleansMl.Services.Operations;
 
@@ -41,7 +42,12 @@ internal sealed partial class DatasetGrain
             cancellationToken
         );
 
-        await _state.CommitAsync(state with { Versions = WithVerdicts(state.Versions, [verdict]) });
+        await _state.CommitAsync(
+            state with
+            {
+                Versions = Commits.WithVerdicts(state.Versions, [verdict]),
+            }
+        );
         await notices.NotifyAsync(Notices.Data(Name), cancellationToken);
         await _catalog.PublishAsync(BuildCatalogChange);
         return (await GetAsync(cancellationToken))!;
@@ -60,48 +66,8 @@ internal sealed partial class DatasetGrain
             ConditionCheck.Require(expected, latest.Schema, sql);
         }
 
-        // An older silo that cannot parse the document would import without validating.
-        if (
-            expected.Block.Count > 0
-            || document.Contains("min_rows", StringComparison.Ordinal)
-            || document.Contains("ignore_drift", StringComparison.Ordinal)
-        )
-            await upgrade.RequireAsync(
-                IClusterUpgrade.Since020,
-                "The keys block, min_rows and ignore_drift",
-                cancellationToken
-            );
-
-        // Silos of release 0.1.0 would drop expectations and blocked flags from the state.
-        await upgrade.RequireAsync(
-            IClusterUpgrade.Since010,
-            "Dataset expectations",
-            cancellationToken
-        );
+        await ExpectationsUpgrade.RequireAsync(upgrade, document, expected, cancellationToken);
     }
-
-    private IReadOnlyList<DatasetVersionEntry> WithVerdicts(
-        IReadOnlyList<DatasetVersionEntry> versions,
-        IReadOnlyList<DatasetVerdict> verdicts
-    ) =>
-        [
-            .. versions.Select(entry =>
-                verdicts.FirstOrDefault(verdict => verdict.Version == entry.Version) is { } verdict
-                    ? entry with
-                    {
-                        Verdict = Stamp(verdict, entry.Verdict),
-                    }
-                    : entry
-            ),
-        ];
-
-    // A manual verdict keeps the anomalies that validation found.
-    private DatasetVerdict Stamp(DatasetVerdict verdict, DatasetVerdict? previous) =>
-        verdict with
-        {
-            At = time.GetUtcNow(),
-            Anomalies = verdict.By.Length > 0 ? previous?.Anomalies ?? [] : verdict.Anomalies,
-        };
 
     /// <summary>Rejects a revision that was planned on a version that is no longer the newest.</summary>
     private async Task CheckRevisionAsync(DatasetCommit commit, CancellationToken cancellationToken)

@@ -1,0 +1,123 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Contracts.Privacy;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Services.Datasets;
+
+namespace OrleansMl.Grains.Training;
+
+/// <summary>Acquires and releases what a run reads: its dataset, that dataset's privacy budget, and the files of other model versions.</summary>
+internal sealed class RunInputs(
+    string run,
+    string owner,
+    TrainingRunSpec spec,
+    IGrainFactory grains,
+    IArtifactReferences references
+)
+{
+    public string MissingDatasetMessage =>
+        $"Dataset version {spec.Dataset} was not found; import it first.";
+
+    private IDatasetGrain Dataset => grains.GetGrain<IDatasetGrain>(spec.Dataset.Name);
+
+    /// <summary>Charges a new run to its dataset's privacy budget, if any, and checks that the dataset exists.</summary>
+    public async Task AdmitAsync(CancellationToken cancellationToken)
+    {
+        // The charge is durable before the run exists. A run's ID is never reused, so repeating it after a crash is safe.
+        if (spec.DatasetPolicy is not null)
+            await Dataset.ChargeAsync(CreateCharge(), cancellationToken);
+        if (await GetDatasetAsync(cancellationToken) is null)
+            throw new NotFoundException(MissingDatasetMessage);
+    }
+
+    public Task<DatasetManifest?> GetDatasetAsync(CancellationToken cancellationToken) =>
+        spec.DatasetPolicy is null
+            ? Dataset.GetVersionAsync(spec.Dataset.Version, cancellationToken)
+            : Dataset.GetChargedVersionAsync(spec.Dataset.Version, run, cancellationToken);
+
+    public async Task HoldAsync(CancellationToken cancellationToken)
+    {
+        await Dataset.HoldAsync(
+            new DatasetHold { Holder = owner, Version = spec.Dataset.Version },
+            cancellationToken
+        );
+
+        // The warm-start version or an encoder may be deleted while the run is queued, but every attempt needs its files.
+        if (spec.Start is { } start)
+            await references.AddAsync(owner, [start.Onnx, start.Weights], cancellationToken);
+        if (spec.Encoders is { } encoders)
+            await references.AddAsync(
+                owner,
+                [.. encoders.Select(encoder => encoder.Onnx).Distinct()],
+                cancellationToken
+            );
+    }
+
+    /// <summary>Holds the inputs. Returns false if the dataset version was deleted before the first hold; the next attempt then fails the run.</summary>
+    public async Task<bool> TryHoldAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await HoldAsync(cancellationToken);
+            return true;
+        }
+        catch (NotFoundException)
+        {
+            return false;
+        }
+    }
+
+    public Task ReleaseDatasetAsync() => Dataset.ReleaseAsync(owner, CancellationToken.None);
+
+    /// <summary>Releases the warm-start and encoder files of a run that has succeeded.</summary>
+    public async Task ReleaseModelFilesAsync(TrainingRunState state)
+    {
+        // No further attempt needs the files of other versions, and holding them would keep those versions from being purged.
+        var borrowed = (spec.Encoders ?? [])
+            .Select(encoder => encoder.Onnx)
+            .Concat(spec.Start is { } start ? [start.Onnx, start.Weights] : []);
+        if (borrowed.Where(file => file != state.Weights).ToList() is { Count: > 0 } files)
+            await references.RemoveAsync(owner, files, CancellationToken.None);
+    }
+
+    /// <summary>Runs after training, so that it also covers a version that was blocked during the run.</summary>
+    public async Task<AttemptResult> WarnOfBlockedRowsAsync(
+        AttemptResult result,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = spec.Data?.Source ?? spec.Dataset;
+        var message = await BlockedRows.FindWarningAsync(grains, source, cancellationToken);
+        if (message is null)
+            return result;
+
+        // Null means that the leakage checks did not run. A list would tell promotion rules that they passed.
+        if (result.Warnings is null)
+            return result with { Notes = [.. result.Notes, message] };
+
+        var warning = new TrainingWarning
+        {
+            Code = TrainingWarningCodes.BlockedData,
+            Message = message,
+        };
+        return result with { Warnings = [warning, .. result.Warnings] };
+    }
+
+    private BudgetCharge CreateCharge()
+    {
+        var guarantee =
+            spec.Privacy
+            ?? throw new InvalidInputException(
+                $"run '{run}': a private dataset requires differential privacy; add 'privacy' to the configuration."
+            );
+        return new BudgetCharge
+        {
+            Run = run,
+            Version = spec.Dataset.Version,
+            Epsilon = guarantee.Epsilon,
+            Delta = guarantee.Delta,
+            By = spec.SubmittedBy,
+        };
+    }
+}
