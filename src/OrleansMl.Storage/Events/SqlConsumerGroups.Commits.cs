@@ -5,7 +5,7 @@ using OrleansMl.Storage.Operations;
 
 namespace OrleansMl.Storage.Events;
 
-/// <summary>What was consumed, and what could not be.</summary>
+// Offset commits and dead letters.
 internal sealed partial class SqlConsumerGroups
 {
     public async Task CommitAsync(
@@ -45,17 +45,17 @@ internal sealed partial class SqlConsumerGroups
             "record a failed attempt",
             async (connection, token) =>
             {
-                var cursor = await CursorAsync(connection, lease, locked: true, token);
+                var cursor = await _cursors.ReadAsync(connection, lease, locked: true, token);
                 if (cursor.Position != position)
-                    throw Elsewhere(lease, cursor.Position, position);
+                    throw PositionMismatch(lease, cursor.Position, position);
                 var tries = cursor.Tries + (isCounted ? 1 : 0);
                 await connection.RunAsync(
                     "UPDATE oml_event_cursor SET tries = @tries, last_error = @error WHERE topic = @topic AND grp = @grp AND part = @part",
                     token,
                     [
-                        .. Key(lease.Group),
+                        .. GroupRows.Key(lease.Group),
                         ("part", lease.Partition),
-                        ("error", DatabaseText.Fit(error, MaxError)),
+                        ("error", DatabaseText.Fit(error, GroupRows.MaxErrorLength)),
                         ("tries", tries),
                     ]
                 );
@@ -81,7 +81,7 @@ internal sealed partial class SqlConsumerGroups
                 row.GetBoolean(11)
             ),
             cancellationToken,
-            [.. Key(group), ("limit", limit), ("offset", offset)]
+            [.. GroupRows.Key(group), ("limit", limit), ("offset", offset)]
         );
 
     public async Task<long> RetryDeadAsync(
@@ -90,13 +90,13 @@ internal sealed partial class SqlConsumerGroups
         CancellationToken cancellationToken
     )
     {
-        var count = await OnDeadAsync(
+        var count = await UpdateDeadLettersAsync(
             "UPDATE oml_event_dead SET retrying = true",
             group,
             letters,
             cancellationToken
         );
-        Changed(group);
+        NotifyChanged(group);
         return count;
     }
 
@@ -104,9 +104,9 @@ internal sealed partial class SqlConsumerGroups
         GroupId group,
         IReadOnlyList<EventPosition> letters,
         CancellationToken cancellationToken
-    ) => OnDeadAsync("DELETE FROM oml_event_dead", group, letters, cancellationToken);
+    ) => UpdateDeadLettersAsync("DELETE FROM oml_event_dead", group, letters, cancellationToken);
 
-    private Task<long> OnDeadAsync(
+    private Task<long> UpdateDeadLettersAsync(
         string statement,
         GroupId group,
         IReadOnlyList<EventPosition> letters,
@@ -118,14 +118,14 @@ internal sealed partial class SqlConsumerGroups
             {
                 var all = $"{statement} WHERE topic = @topic AND grp = @grp";
                 if (letters.Count == 0)
-                    return await connection.RunAsync(all, token, Key(group));
+                    return await connection.RunAsync(all, token, GroupRows.Key(group));
                 return await connection.RunManyAsync(
                     $"{all} AND part = @part AND position = @position",
                     [
                         .. letters.Select(
                             (string, object?)[] (letter) =>
                                 [
-                                    .. Key(group),
+                                    .. GroupRows.Key(group),
                                     ("part", letter.Partition),
                                     ("position", letter.Position),
                                 ]
@@ -137,7 +137,7 @@ internal sealed partial class SqlConsumerGroups
             cancellationToken
         );
 
-    // Returns how many events were consumed by this, and not by an earlier try of it.
+    // Returns the number of newly consumed events, which is 0 for a repeated commit.
     private async Task<long> CommitAsync(
         DbConnection connection,
         PartitionLease lease,
@@ -145,23 +145,27 @@ internal sealed partial class SqlConsumerGroups
         CancellationToken token
     )
     {
-        var (position, _) = await CursorAsync(connection, lease, locked: true, token);
+        var (position, _) = await _cursors.ReadAsync(connection, lease, locked: true, token);
         var from = commit.From ?? position;
         if (position == commit.Next && from != commit.Next)
             return 0;
         if (position != from || commit.Next < from)
-            throw Elsewhere(lease, position, commit.From ?? commit.Next);
+            throw PositionMismatch(lease, position, commit.From ?? commit.Next);
         if (lease.Group.Topic.Contains(':', StringComparison.Ordinal) is false)
             await CheckEndAsync(connection, lease, commit.Next, token);
-        await ResolveRetriedAsync(connection, lease, commit, from, token);
+        await DeadLetterRows.ResolveRetriedAsync(connection, lease, commit, from, token);
         if (commit.OutputTopic is { } output && commit.Outputs.Count > 0)
             await AppendAsync(connection, output, commit, token);
-        await InsertDeadAsync(connection, lease, commit, from, token);
+        await DeadLetterRows.InsertAsync(connection, lease, commit, from, time.GetUtcNow(), token);
         if (commit.Next > from)
             await connection.RunAsync(
                 "UPDATE oml_event_cursor SET position = @position, tries = 0, last_error = NULL WHERE topic = @topic AND grp = @grp AND part = @part",
                 token,
-                [.. Key(lease.Group), ("part", lease.Partition), ("position", commit.Next)]
+                [
+                    .. GroupRows.Key(lease.Group),
+                    ("part", lease.Partition),
+                    ("position", commit.Next),
+                ]
             );
         return commit.Next - from + commit.Retried.Count;
     }
@@ -196,88 +200,7 @@ internal sealed partial class SqlConsumerGroups
             );
     }
 
-    // A letter that is gone was done by an earlier commit, or discarded: then nothing of this one may be.
-    private static async Task ResolveRetriedAsync(
-        DbConnection connection,
-        PartitionLease lease,
-        EventCommit commit,
-        long from,
-        CancellationToken token
-    )
-    {
-        var done = await connection.RunManyAsync(
-            "DELETE FROM oml_event_dead WHERE topic = @topic AND grp = @grp AND part = @part AND position = @position AND retrying = @yes",
-            [
-                .. commit.Retried.Select(
-                    (string, object?)[] (position) =>
-                        [
-                            .. Key(lease.Group),
-                            ("part", lease.Partition),
-                            ("position", position),
-                            ("yes", true),
-                        ]
-                ),
-            ],
-            token
-        );
-        var again = commit.Dead.Where(dead => dead.Event.Position < from).ToList();
-        var failed = await connection.RunManyAsync(
-            "UPDATE oml_event_dead SET retrying = @no, tries = @tries, error = @error WHERE topic = @topic AND grp = @grp AND part = @part AND position = @position AND retrying = @yes",
-            [
-                .. again.Select(
-                    (string, object?)[] (dead) =>
-                        [
-                            .. Key(lease.Group),
-                            ("part", lease.Partition),
-                            ("position", dead.Event.Position),
-                            ("tries", dead.Tries),
-                            ("error", DatabaseText.Fit(dead.Error, MaxError)),
-                            ("yes", true),
-                            ("no", false),
-                        ]
-                ),
-            ],
-            token
-        );
-        if (done != commit.Retried.Count || failed != again.Count)
-            throw new StaleAttemptException(
-                $"The commit for partition {lease.Partition} of group '{lease.Group}' was rejected. It reports a retry of a failed event, but that event is no longer waiting to be retried. Fetch the group's events again."
-            );
-    }
-
-    private async Task InsertDeadAsync(
-        DbConnection connection,
-        PartitionLease lease,
-        EventCommit commit,
-        long from,
-        CancellationToken token
-    )
-    {
-        var now = time.GetUtcNow();
-        await connection.RunManyAsync(
-            "INSERT INTO oml_event_dead (topic, grp, part, position, event_id, event_key, event_type, payload, is_json, published_ticks, tries, error, dead_ticks, retrying) VALUES (@topic, @grp, @part, @position, @id, @key, @type, @payload, @json, @ticks, @tries, @error, @dead, @no) ON CONFLICT (topic, grp, part, position) DO UPDATE SET tries = excluded.tries, error = excluded.error, dead_ticks = excluded.dead_ticks, retrying = excluded.retrying",
-            [
-                .. commit
-                    .Dead.Where(dead => dead.Event.Position >= from)
-                    .Select(
-                        (string, object?)[] (dead) =>
-                            EventRows.Values(
-                                dead.Event,
-                                [
-                                    .. Key(lease.Group),
-                                    ("tries", dead.Tries),
-                                    ("error", DatabaseText.Fit(dead.Error, MaxError)),
-                                    ("dead", now.UtcTicks),
-                                    ("no", false),
-                                ]
-                            )
-                    ),
-            ],
-            token
-        );
-    }
-
-    private static StaleAttemptException Elsewhere(
+    private static StaleAttemptException PositionMismatch(
         PartitionLease lease,
         long position,
         long expected

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Tracking;
@@ -8,9 +7,7 @@ namespace OrleansMl.Storage.Tracking;
 
 internal sealed partial class SqlTrackingStore
 {
-    private const int MaxExperimentTags = 1000;
-    private const string ExperimentColumns =
-        "id, project, name, artifact_location, is_default, tags, created_at, updated_at, deleted_at";
+    private readonly ExperimentRows _experiments = new(database, time);
 
     public async Task<Experiment?> CreateExperimentAsync(
         string project,
@@ -22,7 +19,9 @@ internal sealed partial class SqlTrackingStore
     {
         TrackingRules.CheckLength(name, TrackingRules.MaxNameLength, "name");
         TrackingRules.CheckLength(artifactLocation, 2048, "artifact_location");
-        var json = TagsJson(tags.Reverse().DistinctBy(tag => tag.Key).ToDictionary());
+        var json = ExperimentRows.TagsJson(
+            tags.Reverse().DistinctBy(tag => tag.Key).ToDictionary()
+        );
 
         // Reserves the default experiment's name.
         await GetDefaultExperimentAsync(project, cancellationToken);
@@ -43,7 +42,7 @@ internal sealed partial class SqlTrackingStore
                         $"Project '{project}' has {count} experiments, the limit set by Storage:Tracking:MaxExperiments. Log to an existing experiment, or raise the limit."
                     );
 
-                var created = await InsertExperimentAsync(
+                var created = await _experiments.InsertAsync(
                     connection,
                     project,
                     name,
@@ -88,7 +87,7 @@ internal sealed partial class SqlTrackingStore
         return await database.ExecuteAsync(
                 "create a default experiment",
                 (connection, token) =>
-                    InsertExperimentAsync(
+                    _experiments.InsertAsync(
                         connection,
                         project,
                         name,
@@ -106,7 +105,7 @@ internal sealed partial class SqlTrackingStore
 
         async Task<Experiment?> FindAsync() =>
             (
-                await SelectExperimentsAsync(
+                await _experiments.SelectAsync(
                     "project = @value AND is_default = 1",
                     project,
                     cancellationToken
@@ -117,20 +116,23 @@ internal sealed partial class SqlTrackingStore
     public async Task<Experiment?> FindExperimentAsync(
         long id,
         CancellationToken cancellationToken
-    ) => (await SelectExperimentsAsync("id = @value", id, cancellationToken)).SingleOrDefault();
+    ) => (await _experiments.SelectAsync("id = @value", id, cancellationToken)).SingleOrDefault();
 
     public async Task<Experiment?> FindExperimentAsync(
         string name,
         CancellationToken cancellationToken
-    ) => (await SelectExperimentsAsync("name = @value", name, cancellationToken)).SingleOrDefault();
+    ) =>
+        (
+            await _experiments.SelectAsync("name = @value", name, cancellationToken)
+        ).SingleOrDefault();
 
     public async Task<IReadOnlyList<Experiment>> ListExperimentsAsync(
         IReadOnlyCollection<string>? projects,
         CancellationToken cancellationToken
     ) =>
         projects is null
-            ? await SelectExperimentsAsync("id >= @value", 0L, cancellationToken)
-            : await SelectExperimentsAsync(
+            ? await _experiments.SelectAsync("id >= @value", 0L, cancellationToken)
+            : await _experiments.SelectAsync(
                 dialect.In("project", "@value"),
                 dialect.List(projects),
                 cancellationToken
@@ -147,7 +149,7 @@ internal sealed partial class SqlTrackingStore
             "rename an experiment",
             async (connection, token) =>
             {
-                await LockActiveExperimentAsync(connection, id, token);
+                await _experiments.LockActiveAsync(connection, id, token);
                 return 1
                     == await connection.RunAsync(
                         "UPDATE oml_experiment SET name = @name, updated_at = @now WHERE id = @id AND NOT EXISTS (SELECT 1 FROM oml_experiment WHERE name = @name AND id <> @id)",
@@ -172,7 +174,7 @@ internal sealed partial class SqlTrackingStore
             async (connection, token) =>
             {
                 var tags = (
-                    await LockActiveExperimentAsync(connection, id, token)
+                    await _experiments.LockActiveAsync(connection, id, token)
                 ).Tags.ToDictionary();
                 if (value is not null)
                     tags[key] = value;
@@ -185,7 +187,7 @@ internal sealed partial class SqlTrackingStore
                     "UPDATE oml_experiment SET tags = @tags WHERE id = @id",
                     token,
                     ("id", id),
-                    ("tags", TagsJson(tags))
+                    ("tags", ExperimentRows.TagsJson(tags))
                 );
             },
             cancellationToken
@@ -200,7 +202,7 @@ internal sealed partial class SqlTrackingStore
             "delete or restore an experiment",
             async (connection, token) =>
             {
-                var experiment = await LockExperimentAsync(connection, id, token);
+                var experiment = await _experiments.LockAsync(connection, id, token);
                 if (experiment.IsDeleted == isDeleted)
                     return 0;
                 if (experiment.IsDefault)
@@ -226,92 +228,4 @@ internal sealed partial class SqlTrackingStore
             },
             cancellationToken
         );
-
-    private static string TagsJson(Dictionary<string, string> tags)
-    {
-        TrackingRules.CheckPairs(tags, TrackingRules.MaxExperimentTagLength, "tags");
-        return tags.Count <= MaxExperimentTags
-            ? DatabaseText.Json(tags)
-            : throw new InvalidInputException(
-                $"An experiment can have at most {MaxExperimentTags} tags, got {tags.Count}."
-            );
-    }
-
-    private static Experiment ReadExperiment(DbDataReader row) =>
-        new()
-        {
-            Id = row.GetInt64(0),
-            Project = row.GetString(1),
-            Name = row.GetString(2),
-            ArtifactLocation =
-                RunReader.TextOrNull(row, 3) ?? $"mlflow-artifacts:/{row.GetInt64(0)}",
-            IsDefault = row.GetInt64(4) == 1,
-            Tags = DatabaseText.Parse<Dictionary<string, string>>(row.GetString(5)),
-            CreationTime = row.GetInt64(6),
-            LastUpdateTime = row.GetInt64(7),
-            IsDeleted = !row.IsDBNull(8),
-        };
-
-    private Task<List<Experiment>> SelectExperimentsAsync(
-        string condition,
-        object value,
-        CancellationToken token
-    ) =>
-        database.QueryAsync(
-            "read experiments",
-            $"SELECT {ExperimentColumns} FROM oml_experiment WHERE {condition} ORDER BY id",
-            ReadExperiment,
-            token,
-            ("value", value)
-        );
-
-    private async Task<Experiment?> InsertExperimentAsync(
-        DbConnection connection,
-        string project,
-        string name,
-        string? location,
-        string tags,
-        bool isDefault,
-        CancellationToken token
-    )
-    {
-        var rows = await connection.QueryAsync(
-            $"INSERT INTO oml_experiment (project, name, artifact_location, is_default, tags, created_at, updated_at) VALUES (@project, @name, @location, @default, @tags, @now, @now) ON CONFLICT DO NOTHING RETURNING {ExperimentColumns}",
-            ReadExperiment,
-            token,
-            ("project", project),
-            ("name", name),
-            ("location", location),
-            ("default", isDefault ? 1L : 0L),
-            ("tags", tags),
-            ("now", Now)
-        );
-        return rows.SingleOrDefault();
-    }
-
-    private async Task<Experiment> LockExperimentAsync(
-        DbConnection connection,
-        long id,
-        CancellationToken token
-    )
-    {
-        var rows = await connection.QueryAsync(
-            database.LockRow(
-                $"SELECT {ExperimentColumns} FROM oml_experiment WHERE id = @id AND coalesce(deleted_at, 1) > 0"
-            ),
-            ReadExperiment,
-            token,
-            ("id", id)
-        );
-        return rows.SingleOrDefault() ?? throw TrackingErrors.NoExperiment(id);
-    }
-
-    private async Task<Experiment> LockActiveExperimentAsync(
-        DbConnection connection,
-        long id,
-        CancellationToken token
-    ) =>
-        await LockExperimentAsync(connection, id, token) is { IsDeleted: false } experiment
-            ? experiment
-            : throw TrackingErrors.ExperimentDeleted(id);
 }

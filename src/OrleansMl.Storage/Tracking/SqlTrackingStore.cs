@@ -100,7 +100,7 @@ internal sealed partial class SqlTrackingStore(
                         ("now", Now)
                     );
 
-                await LockActiveExperimentAsync(connection, run.Experiment, token);
+                await _experiments.LockActiveAsync(connection, run.Experiment, token);
                 return await connection.RunAsync(
                     "UPDATE oml_tracked_run SET deleted_at = NULL WHERE seq = @run",
                     token,

@@ -57,7 +57,10 @@ internal sealed partial class VersionBatcher
 
             try
             {
-                Execute(batch, first == calls.Count ? BatchClosing.Idle : BatchClosing.Full);
+                _executor.Execute(
+                    batch,
+                    first == calls.Count ? BatchClosing.Idle : BatchClosing.Full
+                );
             }
             finally
             {
@@ -70,7 +73,7 @@ internal sealed partial class VersionBatcher
         if (holdsInstance)
             EndRun(0);
         if (expired is not null)
-            FailExpired(expired);
+            _executor.FailExpired(expired);
     }
 
     // Fast requests always join: as a batch they block the thread's sockets no longer than one by one, and finish before another thread
@@ -129,7 +132,7 @@ internal sealed partial class VersionBatcher
         catch (Exception error)
         {
             if (call.TryTake())
-                Fail(call, error);
+                _executor.Fail(call, error);
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed partial class VersionBatcher
             var ended = _time.GetTimestamp();
             var spent = ended - arrived;
 
-            RecordRun(1, rows, BatchClosing.Idle, 0, spent, 0);
+            _executor.RecordRun(1, rows, BatchClosing.Idle, 0, spent, 0);
             Counters.Answered(0, spent);
             _threads.AddInline(spent);
             BatchTraces.Write(BatchTraces.Caller, _version, 1, arrived, arrived, ended, _time);

@@ -39,6 +39,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
     private readonly ModelVersionId _version;
     private readonly IInferenceSession _session;
     private readonly InferenceThreads _threads;
+    private readonly BatchExecutor _executor;
     private readonly TimeProvider _time;
     private readonly bool _hasRows;
     private readonly long _handOffTicks;
@@ -75,6 +76,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         Counters = counters;
         _threads = threads;
         _time = time;
+        _executor = new(version, session, counters, RecordCost, time);
 
         _handOffTicks = (long)(HandOffCost.TotalSeconds * time.TimestampFrequency);
         _maxInlineTicks = (long)(MaxInlineTime.TotalSeconds * time.TimestampFrequency);
@@ -177,13 +179,13 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             Schedule(now);
         }
 
-        FailExpired(expired);
+        _executor.FailExpired(expired);
         if (batch.Count == 0)
             return;
 
         try
         {
-            Execute(batch, closing);
+            _executor.Execute(batch, closing);
         }
         finally
         {
@@ -202,7 +204,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             _timer?.Dispose();
         }
         foreach (var call in queued)
-            Fail(call, CreateStoppingError());
+            _executor.Fail(call, CreateStoppingError());
     }
 
     private async Task<BatchResult> EnqueueAsync(
@@ -270,7 +272,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         var end = EstimateEnd(call, out var calls);
         if (end > call.Deadline)
             throw new UnavailableException(
-                $"Model version {_version} cannot respond within the request's timeout of {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms. The queue has {calls} requests ahead of this one, and the response would take at least {Milliseconds(end - call.ArrivedAt):0.###} ms."
+                $"Model version {_version} cannot respond within the request's timeout of {_executor.Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms. The queue has {calls} requests ahead of this one, and the response would take at least {_executor.Milliseconds(end - call.ArrivedAt):0.###} ms."
             )
             {
                 RetryAfter = EstimateDrainTime(call),
@@ -282,7 +284,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
     private TimeSpan EstimateDrainTime(BatchedCall call)
     {
         var end = EstimateEnd(call, out _);
-        return TimeSpan.FromMilliseconds(Milliseconds(end - call.ArrivedAt));
+        return TimeSpan.FromMilliseconds(_executor.Milliseconds(end - call.ArrivedAt));
     }
 
     // The caller must hold the lock.
@@ -349,7 +351,7 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
             _queue.Expire(now, expired);
             Schedule(now);
         }
-        FailExpired(expired);
+        _executor.FailExpired(expired);
     }
 
     // The caller must hold the lock. A request with a deadline never waits for a fuller batch.
@@ -380,7 +382,12 @@ internal sealed partial class VersionBatcher : IInferenceWork, IDisposable
         }
     }
 
-    private double Milliseconds(long ticks) => ticks * 1e3 / _time.TimestampFrequency;
+    private void RecordCost(int rows, long ticks)
+    {
+        Volatile.Write(ref _lastTicks, ticks);
+        lock (_gate)
+            _costs.Record(rows, ticks);
+    }
 
     private static UnavailableException CreateStoppingError() =>
         new("This silo is stopping; use another silo.");

@@ -1,29 +1,22 @@
 using OrleansMl.Contracts;
+using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Batching;
 using OrleansMl.Core.Serving.Statistics;
 
 namespace OrleansMl.Services.Serving.Batching;
 
-/// <content>Runs a batch on the model session, records its cost and completes its requests.</content>
-internal sealed partial class VersionBatcher
+/// <summary>Runs a batch on the model session, records its cost and completes its requests.</summary>
+internal sealed class BatchExecutor(
+    ModelVersionId version,
+    IInferenceSession session,
+    VersionCounters counters,
+    Action<int, long> recordCost,
+    TimeProvider time
+)
 {
-    private void RecordRun(
-        int calls,
-        int rows,
-        BatchClosing closing,
-        long input,
-        long infer,
-        long output
-    )
-    {
-        Volatile.Write(ref _lastTicks, input + infer + output);
-        lock (_gate)
-            _costs.Record(rows, input + infer + output);
-        Counters.Ran(calls, rows, closing, input, infer, output);
-    }
-
-    private void Execute(List<BatchedCall> batch, BatchClosing closing)
+    public void Execute(List<BatchedCall> batch, BatchClosing closing)
     {
         try
         {
@@ -49,17 +42,17 @@ internal sealed partial class VersionBatcher
 
     private void ExecuteSingle(BatchedCall call, BatchClosing closing)
     {
-        var startedAt = _time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         var memory = new TensorMemory();
-        var outputs = _session.Run(call.Inputs, call.Outputs, memory);
-        var ended = _time.GetTimestamp();
+        var outputs = session.Run(call.Inputs, call.Outputs, memory);
+        var ended = time.GetTimestamp();
         RecordRun(1, call.Rows, closing, 0, ended - startedAt, 0);
         Complete(call, new BatchResult(outputs, memory), 1, startedAt, ended);
     }
 
     private void ExecuteBatch(List<BatchedCall> batch, BatchClosing closing)
     {
-        var startedAt = _time.GetTimestamp();
+        var startedAt = time.GetTimestamp();
         int[] rows = [.. batch.Select(call => call.Rows)];
         var totalRows = rows.Sum();
         var inputMemory = new TensorMemory();
@@ -74,9 +67,9 @@ internal sealed partial class VersionBatcher
                 totalRows,
                 inputMemory
             );
-            gatheredAt = _time.GetTimestamp();
-            var outputs = _session.Run(inputs, batch[0].Outputs, memory);
-            inferredAt = _time.GetTimestamp();
+            gatheredAt = time.GetTimestamp();
+            var outputs = session.Run(inputs, batch[0].Outputs, memory);
+            inferredAt = time.GetTimestamp();
             split = TensorBatches.Split(outputs, rows);
         }
         finally
@@ -84,7 +77,7 @@ internal sealed partial class VersionBatcher
             inputMemory.Release();
         }
 
-        var ended = _time.GetTimestamp();
+        var ended = time.GetTimestamp();
         RecordRun(
             batch.Count,
             totalRows,
@@ -102,26 +95,26 @@ internal sealed partial class VersionBatcher
 
     private void Complete(
         BatchedCall call,
-        BatchResult answer,
+        BatchResult result,
         int calls,
         long startedAt,
         long ended
     )
     {
         var queued = startedAt - call.ArrivedAt;
-        Counters.Answered(queued, ended - call.ArrivedAt);
+        counters.Answered(queued, ended - call.ArrivedAt);
         ServingInstruments.QueueSeconds.Record(Milliseconds(queued) / 1000);
-        BatchTraces.Write(call.Trace, _version, calls, call.ArrivedAt, startedAt, ended, _time);
-        call.Answer(answer);
+        BatchTraces.Write(call.Trace, version, calls, call.ArrivedAt, startedAt, ended, time);
+        call.Answer(result);
     }
 
-    private void FailExpired(List<BatchedCall> expired)
+    public void FailExpired(List<BatchedCall> expired)
     {
         foreach (var call in expired)
             Fail(
                 call,
                 new UnavailableException(
-                    $"The request timed out after {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms in the queue of model version {_version}."
+                    $"The request timed out after {Milliseconds(call.Deadline - call.ArrivedAt):0.###} ms in the queue of model version {version}."
                 )
                 {
                     IsTimeout = true,
@@ -129,9 +122,24 @@ internal sealed partial class VersionBatcher
             );
     }
 
-    private void Fail(BatchedCall call, Exception error)
+    public void Fail(BatchedCall call, Exception error)
     {
-        Counters.Failed(_time.GetTimestamp() - call.ArrivedAt);
+        counters.Failed(time.GetTimestamp() - call.ArrivedAt);
         call.Fail(error);
     }
+
+    public void RecordRun(
+        int calls,
+        int rows,
+        BatchClosing closing,
+        long input,
+        long infer,
+        long output
+    )
+    {
+        recordCost(rows, input + infer + output);
+        counters.Ran(calls, rows, closing, input, infer, output);
+    }
+
+    public double Milliseconds(long ticks) => ticks * 1e3 / time.TimestampFrequency;
 }

@@ -1,0 +1,111 @@
+using System.Data.Common;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Events;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Storage.Events;
+
+/// <summary>Assigns a group's partitions to its members, and guards their read positions with fencing tokens.</summary>
+internal sealed class PartitionCursors(Database database)
+{
+    public async Task<IReadOnlyList<PartitionLease>> RebalanceAsync(
+        DbConnection connection,
+        GroupId group,
+        string member,
+        List<string> members,
+        CancellationToken token
+    )
+    {
+        var cursors = await connection.QueryAsync(
+            database.LockRow(
+                "SELECT owner, fence FROM oml_event_cursor WHERE topic = @topic AND grp = @grp ORDER BY part"
+            ),
+            row => (Owner: row.IsDBNull(0) ? null : row.GetString(0), Fence: row.GetInt64(1)),
+            token,
+            GroupRows.Key(group)
+        );
+        var owners = cursors
+            .Select(cursor => members.Contains(cursor.Owner ?? "") ? cursor.Owner : null)
+            .ToArray();
+        var assigned = PartitionShare.Of(member, members, owners);
+        var leases = new List<PartitionLease>();
+        for (var part = 0; part < cursors.Count; part++)
+        {
+            var (owner, fence) = cursors[part];
+            var isAssigned = assigned.Contains(part);
+            if (isAssigned && owner != member)
+                fence++;
+            if (isAssigned != (owner == member))
+                await connection.RunAsync(
+                    "UPDATE oml_event_cursor SET owner = @owner, fence = @fence WHERE topic = @topic AND grp = @grp AND part = @part",
+                    token,
+                    [
+                        .. GroupRows.Key(group),
+                        ("owner", isAssigned ? member : null),
+                        ("fence", fence),
+                        ("part", part),
+                    ]
+                );
+            if (isAssigned)
+                leases.Add(new PartitionLease(group, part, member, fence));
+        }
+        return leases;
+    }
+
+    public async Task<(long Position, int Tries)> ReadAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        bool locked,
+        CancellationToken token
+    )
+    {
+        const string Select =
+            "SELECT position, tries, fence FROM oml_event_cursor WHERE topic = @topic AND grp = @grp AND part = @part";
+        var found = await connection.QueryAsync(
+            locked ? database.LockRow(Select) : Select,
+            row => (Position: row.GetInt64(0), Tries: row.GetInt32(1), Fence: row.GetInt64(2)),
+            token,
+            [.. GroupRows.Key(lease.Group), ("part", lease.Partition)]
+        );
+        if (found.Count == 0)
+            throw new StaleAttemptException(
+                $"The consumer group '{lease.Group}' no longer has a read position in partition {lease.Partition}. The group or its topic may have been deleted."
+            );
+        var (position, tries, fence) = found[0];
+        if (fence != lease.Fence)
+            throw new StaleAttemptException(
+                $"The lease on partition {lease.Partition} of group '{lease.Group}' is no longer valid. Either another consumer took over, or the group's read position was changed. The lease has fencing token {lease.Fence}, but the current token is {fence}. Fetch the events again to get a new lease."
+            );
+        return (position, tries);
+    }
+
+    /// <summary>Moves a cursor to the next stored event, or else to the end of its partition.</summary>
+    public async Task<(long Position, int Tries)> SkipGapAsync(
+        DbConnection connection,
+        PartitionLease lease,
+        (long Position, int Tries) cursor,
+        CancellationToken token
+    )
+    {
+        (string, object?)[] where =
+        [
+            .. GroupRows.Key(lease.Group),
+            ("part", lease.Partition),
+            ("position", cursor.Position),
+        ];
+        var next = await connection.ScalarAsync(
+            "SELECT coalesce((SELECT min(position) FROM oml_event WHERE topic = @topic AND part = @part AND position >= @position), next_position) FROM oml_event_partition WHERE topic = @topic AND part = @part",
+            token,
+            where
+        );
+        if (next is not long position || position <= cursor.Position)
+            return cursor;
+
+        await connection.RunAsync(
+            "UPDATE oml_event_cursor SET position = @next, tries = 0, last_error = NULL WHERE topic = @topic AND grp = @grp AND part = @part AND position = @position AND fence = @fence",
+            token,
+            [.. where, ("next", position), ("fence", lease.Fence)]
+        );
+        return await ReadAsync(connection, lease, locked: false, token);
+    }
+}
