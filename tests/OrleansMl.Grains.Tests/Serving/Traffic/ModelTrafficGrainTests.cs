@@ -214,12 +214,14 @@ public sealed class ModelTrafficGrainTests(SharedCluster shared) : IClassFixture
                     );
                     cluster.Faults.Disarm();
                     await cluster.DeactivateAsync(traffic);
-                    // Whoever looks next, or the timer, finishes what was written down. The model's failed activation may still reject a call.
+                    // The timer's clock is stopped, so a report must complete the promotion. The model's failed activation can reject
+                    // that after the report was stored, so each retry needs a new sequence number: duplicates are ignored.
+                    var sequence = 0;
                     await GrainCluster.RetryAsync(async () =>
                     {
                         var seen = await traffic.GetAsync(GrainCluster.Cancel);
                         await traffic.ReportAsync(
-                            Report("z", 1, seen.Experiment),
+                            Report("z", ++sequence, seen.Experiment),
                             GrainCluster.Cancel
                         );
                         return seen;
