@@ -11,7 +11,7 @@ public sealed partial class ProjectIsolationTests
     public async Task A_script_that_is_submitted_as_text_by_grain_call_runs()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/python3"), "needs /usr/bin/python3");
-        using var host = await ConnectAsync(silo.Lab);
+        using var host = await silo.ConnectAsync(silo.Lab);
         var task = host
             .Services.GetRequiredService<IGrainFactory>()
             .GetGrain<IWorkGrain>("lab.script");

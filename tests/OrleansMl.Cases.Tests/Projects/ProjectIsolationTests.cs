@@ -1,10 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using OrleansMl.Client;
-using OrleansMl.Client.Trust;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Serving.Jobs;
@@ -16,7 +12,8 @@ using static OrleansMl.Cases.Tests.Projects.ProjectsSilo;
 namespace OrleansMl.Cases.Tests.Projects;
 
 /// <summary>What the documents and tasks of one project can do to another, on a real silo with keys on.</summary>
-public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFixture<ProjectsSilo>
+[Collection(nameof(SharedProjectsSilo))]
+public sealed partial class ProjectIsolationTests(ProjectsSilo silo)
 {
     private const HttpStatusCode Forbidden = HttpStatusCode.Forbidden;
     private const string Network =
@@ -313,7 +310,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
     [Fact]
     public async Task Grain_calls_follow_the_same_rule_and_name_the_right_ID()
     {
-        using var host = await ConnectAsync(
+        using var host = await silo.ConnectAsync(
             await silo.CreateKeyAsync("both --role shop:trainer --role lab:trainer")
         );
         var grains = host.Services.GetRequiredService<IGrainFactory>();
@@ -385,7 +382,7 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
                 """{"policy": {"watch": {"payloads": {"dataset": "shop.carriers"}}}}"""
             ),
         ];
-        using var host = await ConnectAsync(limited);
+        using var host = await silo.ConnectAsync(limited);
         var grains = host.Services.GetRequiredService<IGrainFactory>();
 
         foreach (var (request, body) in changes)
@@ -440,25 +437,4 @@ public sealed partial class ProjectIsolationTests(ProjectsSilo silo) : IClassFix
 
     private async Task<JsonElement> ImportAsync(ApiCaller caller, string dataset) =>
         (await caller.OmlAsync($"dataset import {dataset} {silo.Parcels} --json")).Done().Json;
-
-    private async Task<IHost> ConnectAsync(ApiCaller caller)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.ClearProviders();
-        var gateway = new OrleansMlClient(
-            new OrleansMlClientOptions { Endpoints = [silo.Address], ApiKey = caller.Key }
-        );
-        // The host disposes of the client.
-        builder.Services.AddSingleton(_ => gateway);
-        builder.UseOrleansClient(client =>
-        {
-            client.UseLocalhostClustering(silo.OrleansPort, serviceId: "oml", clusterId: "oml");
-            client.UseOrleansMlToken(gateway, new ClusterTokenRequest());
-        });
-
-        var host = builder.Build();
-        _ = host.Services.GetRequiredService<OrleansMlClient>();
-        await host.StartAsync(Token);
-        return host;
-    }
 }

@@ -2,6 +2,12 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Client;
+using OrleansMl.Client.Trust;
+using OrleansMl.Contracts.Trust;
 
 namespace OrleansMl.Cases.Tests.Projects;
 
@@ -91,6 +97,28 @@ public sealed class ProjectsSilo : IAsyncLifetime
     }
 
     /// <inheritdoc/>
+    /// <summary>Starts an Orleans client that authenticates with the caller's key.</summary>
+    public async Task<IHost> ConnectAsync(ApiCaller caller)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.ClearProviders();
+        var gateway = new OrleansMlClient(
+            new OrleansMlClientOptions { Endpoints = [Address], ApiKey = caller.Key }
+        );
+        // The host disposes of the client.
+        builder.Services.AddSingleton(_ => gateway);
+        builder.UseOrleansClient(client =>
+        {
+            client.UseLocalhostClustering(OrleansPort, serviceId: "oml", clusterId: "oml");
+            client.UseOrleansMlToken(gateway, new ClusterTokenRequest());
+        });
+
+        var host = builder.Build();
+        _ = host.Services.GetRequiredService<OrleansMlClient>();
+        await host.StartAsync(TestContext.Current.CancellationToken);
+        return host;
+    }
+
     public async ValueTask InitializeAsync()
     {
         var rows = Enumerable

@@ -28,7 +28,7 @@ public sealed partial class OnnxInferenceEngineTests
             Assert.Contains("upload.bin cannot be loaded as an ONNX model", error.Message);
         }
         Assert.Throws<FileNotFoundException>(() =>
-            Engine().ReadSignature(Path.Combine(_folder, "absent.onnx"))
+            Engine().ReadSignature(Path.Combine(Folder, "absent.onnx"))
         );
         var large = Assert.Throws<InvalidInputException>(() =>
             Engine(o => o.MaxModelBytes = 10).ReadSignature(Save(TestModels.Doubling()))

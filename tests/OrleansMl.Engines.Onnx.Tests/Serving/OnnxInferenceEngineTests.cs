@@ -2,8 +2,6 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
 using CsCheck;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
@@ -13,53 +11,8 @@ using OrleansMl.Engines.Onnx.Serving;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;
 
-public sealed partial class OnnxInferenceEngineTests : IDisposable
+public sealed partial class OnnxInferenceEngineTests : OnnxEngineTestBase
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("oml-onnx-").FullName;
-
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
-
-    private static OnnxInferenceEngine Engine(Action<OnnxEngineOptions>? configure = null)
-    {
-        var options = new OnnxEngineOptions();
-        configure?.Invoke(options);
-        return new OnnxInferenceEngine(
-            Options.Create(options),
-            TimeProvider.System,
-            NullLogger<OnnxInferenceEngine>.Instance
-        );
-    }
-
-    private string Save(byte[] model, string name = "model.onnx")
-    {
-        var path = Path.Combine(_folder, name);
-        File.WriteAllBytes(path, model);
-        return path;
-    }
-
-    private IInferenceSession Load(byte[] model)
-    {
-        var engine = Engine();
-        var path = Save(model);
-        return engine.Load(path, engine.ReadSignature(path));
-    }
-
-    private static InferenceTensor Floats(string name, long[] shape, params float[] values) =>
-        new()
-        {
-            Name = name,
-            Datatype = "FP32",
-            Shape = shape,
-            Data = OnnxBytes.Raw(values),
-        };
-
-    private static float[] Floats(InferenceTensor tensor)
-    {
-        var values = new float[tensor.Data.Length / 4];
-        Buffer.BlockCopy(tensor.Data.ToArray(), 0, values, 0, tensor.Data.Length);
-        return values;
-    }
-
     private static InferenceTensor Texts(string name, params string[] values)
     {
         var data = new List<byte>();

@@ -7,7 +7,8 @@ using static OrleansMl.Cases.Tests.Projects.ProjectsSilo;
 namespace OrleansMl.Cases.Tests.Projects;
 
 // Approval needs a silo with credentials, so these tests share the one with projects.
-public sealed partial class ProjectIsolationTests
+[Collection(nameof(SharedProjectsSilo))]
+public sealed class SelfApprovalTests(ProjectsSilo silo)
 {
     private const string ProposeScript = """
         import os, sys, urllib.request
@@ -15,6 +16,8 @@ public sealed partial class ProjectIsolationTests
         headers = {"Authorization": f"Bearer {os.environ['OML_API_KEY']}", "Content-Type": "application/json"}
         urllib.request.urlopen(urllib.request.Request(url, b"{}", headers))
         """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("command")]
@@ -84,7 +87,7 @@ public sealed partial class ProjectIsolationTests
                 );
                 break;
             case "grain-call":
-                using (var host = await ConnectAsync(ann))
+                using (var host = await silo.ConnectAsync(ann))
                 {
                     await host
                         .Services.GetRequiredService<IGrainFactory>()

@@ -9,7 +9,7 @@ using static OrleansMl.Engines.Onnx.Tests.Serving.OnnxBytes;
 namespace OrleansMl.Engines.Onnx.Tests.Serving;
 
 // Graphs with the traits that converters' default settings produce.
-public sealed partial class OnnxInferenceEngineTests
+public sealed class ConvertedModelTests : OnnxEngineTestBase
 {
     [Fact]
     public void A_ZipMap_becomes_a_tensor_in_the_order_of_the_graphs_classes_and_is_batched()
@@ -190,11 +190,4 @@ public sealed partial class OnnxInferenceEngineTests
             )
         );
     }
-
-    private ForeignModel Import(byte[] model) =>
-        Engine()
-            .Read(
-                [new ModelSourceFile("model.onnx", Save(model))],
-                Path.Combine(_folder, "target")
-            );
 }

@@ -1,0 +1,4 @@
+namespace OrleansMl.Cases.Tests.Projects;
+
+[CollectionDefinition(nameof(SharedProjectsSilo))]
+public sealed class SharedProjectsSilo : ICollectionFixture<ProjectsSilo>;
