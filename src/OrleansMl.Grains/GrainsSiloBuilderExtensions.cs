@@ -36,6 +36,7 @@ using OrleansMl.Services.Comparisons;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Events;
 using OrleansMl.Services.Features.Inputs;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Submission;
 using OrleansMl.Services.Flows;
 using OrleansMl.Services.Lineage;
@@ -104,6 +105,7 @@ public static class GrainsSiloBuilderExtensions
         services.TryAddSingleton<ImportProtection>();
         services.TryAddSingleton<VersionBlocking>();
         services.TryAddSingleton<ImportTasks>();
+        services.TryAddSingleton<GrainExportLimit>();
 
         services.AddSingleton<ModelComparer>();
         services.AddSingleton<ComparedVersions>();
@@ -113,6 +115,10 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<PromotionReports>();
         services.AddSingleton<NewVersions>();
 
+        services.AddSingleton<SiloExtensions>();
+        services.AddSingleton<CustomStrategies>();
+        services.AddSingleton<CustomTaskAdmission>();
+        services.AddSingleton<WorkKinds>();
         services.AddSingleton<WorkRunner>();
         services.AddSingleton<IWorkSlots>(provider => provider.GetRequiredService<WorkRunner>());
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider =>

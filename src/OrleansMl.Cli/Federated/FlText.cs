@@ -38,7 +38,7 @@ internal static class FlText
                 : $"{spec.Cohort.Size} updates per round";
         session.Line($"job {spec.Name}: {Phase(job)}");
         session.Line(
-            $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Type} with {cohort}"
+            $"model {job.Version?.ToString() ?? spec.Model.RegisterAs}, initialized from {spec.Model.Start?.ToString() ?? "a configuration"}, {spec.Strategy.Name ?? spec.Strategy.Type} with {cohort}"
         );
         session.Line(
             $"submitted {TextFormat.Time(job.SubmittedAt)}"

@@ -7,7 +7,7 @@ public sealed record StrategySpec
 {
     /// <summary>
     /// The name of the strategy: <c>fedavg</c>, <c>fedavgm</c>, <c>fedprox</c>, <c>fedadagrad</c>, <c>fedadam</c>, <c>fedyogi</c>,
-    /// <c>scaffold</c>, <c>fednova</c>, <c>qfedavg</c> or <c>fedbuff</c>.
+    /// <c>scaffold</c>, <c>fednova</c>, <c>qfedavg</c>, <c>fedbuff</c> or <c>custom</c>.
     /// </summary>
     [Id(0)]
     public string Type { get; init; } = "fedavg";
@@ -16,4 +16,8 @@ public sealed record StrategySpec
     [Id(1)]
     public IReadOnlyDictionary<string, double> Parameters { get; init; } =
         new Dictionary<string, double>();
+
+    /// <summary>For the type <c>custom</c>, the name under which the silos' host registered the strategy; otherwise null.</summary>
+    [Id(2)]
+    public string? Name { get; init; }
 }

@@ -40,18 +40,10 @@ internal static class CatalogPages
     )
     {
         var (offset, limit) = QueryReading.Page(context.Request);
-        // One row more than asked tells whether there is a next page.
-        var entries = await catalog.ListAsync(
-            new CatalogQuery(kind, statuses ?? [], keyPrefix, offset, limit + 1) { Names = names },
+        return await catalog.ReadPageAsync(
+            new CatalogQuery(kind, statuses ?? [], keyPrefix, offset, limit) { Names = names },
             context.RequestAborted
         );
-        return new CatalogPage
-        {
-            Items = [.. entries.Take(limit).Select(Item)],
-            Offset = offset,
-            Limit = limit,
-            Next = entries.Count > limit ? offset + limit : null,
-        };
     }
 
     /// <summary>A page of things whose summaries have all words. Reads the whole list: for kinds of which there are thousands at most.</summary>
@@ -83,7 +75,7 @@ internal static class CatalogPages
                             word => row.Summary.Contains(word, StringComparison.OrdinalIgnoreCase)
                         )
                     )
-                    .Select(Item)
+                    .Select(CatalogPaging.ToItem)
             );
             if (rows.Count < QueryReading.MaxPage)
                 break;
@@ -109,13 +101,4 @@ internal static class CatalogPages
             : throw RequestException.Invalid(
                 $"status: expected one of {string.Join(", ", Enum.GetNames<TPhase>().Select(Status))}, got '{text}'."
             );
-
-    private static CatalogItem Item(CatalogEntry entry) =>
-        new()
-        {
-            Key = entry.Key,
-            Status = Status(entry.Status),
-            CreatedAt = entry.CreatedAt,
-            Summary = JsonElement.Parse(entry.Summary.Length > 0 ? entry.Summary : "{}"),
-        };
 }

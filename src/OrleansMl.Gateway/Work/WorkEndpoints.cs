@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts;
@@ -111,13 +112,13 @@ internal static class WorkEndpoints
 
     private static async Task<IResult> SubmitAsync(
         string name,
-        IEnumerable<WorkKind> kinds,
+        [FromServices] WorkKinds kinds,
         TimeProvider time,
         HttpContext context
     )
     {
         // To the grain this silo asks, which may have work of any kind done.
-        var kind = WorkKind.Find(kinds, name, fromOutside: true);
+        var kind = WorkKind.Find(kinds.All, name, fromOutside: true);
         var request = context.Request;
         var id =
             QueryReading.Text(request, "workId")

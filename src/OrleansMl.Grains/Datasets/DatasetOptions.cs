@@ -39,4 +39,8 @@ public sealed class DatasetOptions
     /// </summary>
     [Range(1, 8_192)]
     public int MaxImportChunks { get; set; } = 4_096;
+
+    /// <summary>Maximum concurrent dataset exports by grain call on each silo. Further exports are rejected. Default 4.</summary>
+    [Range(1, 256)]
+    public int MaxConcurrentExports { get; set; } = 4;
 }

@@ -16,6 +16,10 @@ internal interface ISiloWorkGrain : IGrainWithStringKey
         CancellationToken cancellationToken
     );
 
+    /// <summary>Validates a document for a silo that lacks its task type.</summary>
+    [Alias("Check")]
+    Task CheckAsync(string kind, string document, CancellationToken cancellationToken);
+
     /// <summary>Stops the task's attempt if it is running on this silo.</summary>
     [Alias("Stop")]
     Task StopAsync(WorkKey work, CancellationToken cancellationToken);

@@ -12,7 +12,9 @@ namespace OrleansMl.Grains.Work;
 [Immovable]
 [Reentrant]
 [OnNamedSilo]
-internal sealed class SiloWorkGrain(WorkRunner runner) : Grain, ISiloWorkGrain
+internal sealed class SiloWorkGrain(WorkRunner runner, IEnumerable<WorkKind> kinds)
+    : Grain,
+        ISiloWorkGrain
 {
     public Task<int> StartAsync(
         WorkKey work,
@@ -20,6 +22,12 @@ internal sealed class SiloWorkGrain(WorkRunner runner) : Grain, ISiloWorkGrain
         string leaseId,
         CancellationToken cancellationToken
     ) => GetRunner(work).StartAsync(work, slots, leaseId, cancellationToken);
+
+    public Task CheckAsync(string kind, string document, CancellationToken cancellationToken)
+    {
+        WorkKind.Find(kinds, kind, fromOutside: true).Check(document);
+        return Task.CompletedTask;
+    }
 
     public Task StopAsync(WorkKey work, CancellationToken cancellationToken) =>
         GetRunner(work).StopAsync(work);

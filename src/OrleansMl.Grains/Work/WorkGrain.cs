@@ -15,6 +15,7 @@ using OrleansMl.Services.Lineage;
 using OrleansMl.Services.Operations;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Work;
+using OrleansMl.Services.Work.Custom;
 
 namespace OrleansMl.Grains.Work;
 
@@ -23,7 +24,7 @@ namespace OrleansMl.Grains.Work;
 [Immovable]
 internal sealed partial class WorkGrain(
     [PersistentState("work", GrainStorageNames.Default)] IPersistentState<WorkState> state,
-    IEnumerable<WorkKind> kinds,
+    WorkKinds kinds,
     Derivations derivations,
     WorkResultCache earlier,
     ProjectStorage quota,
@@ -296,7 +297,12 @@ internal sealed partial class WorkGrain(
     /// <summary>Validates and persists a new task. If an identical task has already succeeded, reuses its result.</summary>
     private async Task CreateAsync(WorkSpec spec, CancellationToken cancellationToken)
     {
-        Check(spec);
+        var kind = WorkKind.Find(kinds.All, spec.Kind, ChangeNotes.IsClients);
+        Check(spec, kind);
+        if (kind is CustomWorkKind custom)
+            await provider
+                .GetRequiredService<CustomTaskAdmission>()
+                .CheckAsync(custom, spec, cancellationToken);
         if (spec.Needs.Accelerator == Accelerators.Auto)
             await provider
                 .GetRequiredService<IClusterUpgrade>()
@@ -306,7 +312,6 @@ internal sealed partial class WorkGrain(
                     cancellationToken
                 );
 
-        var kind = kinds.First(kind => kind.Name == spec.Kind);
         var codeOwner = await FindCodeOwnerAsync(kind, cancellationToken);
         var codeNeeds = kind.ReadCode(spec.Document)?.GetNeeds(spec.Needs);
         var derivation = await earlier.DeriveAsync(kind, Id, spec, cancellationToken);
@@ -355,13 +360,12 @@ internal sealed partial class WorkGrain(
         );
     }
 
-    private void Check(WorkSpec spec)
+    private void Check(WorkSpec spec, WorkKind kind)
     {
         if (!ResourceName.IsValid(Id))
             throw new InvalidInputException(
                 $"'{Id}' is not a valid task id: expected 1 to {ResourceName.MaxLength} characters. Use only lower-case letters, digits, '.', '_' and '-', and begin with a letter or digit."
             );
-        var kind = WorkKind.Find(kinds, spec.Kind, ChangeNotes.IsClients);
         kind.Check(spec.Document);
         Require(
             Id.Length <= kind.Options.MaxIdLength,
@@ -412,7 +416,7 @@ internal sealed partial class WorkGrain(
     }
 
     private WorkKindRules Kind(WorkSpec spec) =>
-        kinds.FirstOrDefault(kind => kind.Name == spec.Kind)?.Options ?? new WorkKindRules();
+        kinds.Find(spec.Kind)?.Options ?? new WorkKindRules();
 
     // Specs are compared as JSON because records compare their dictionaries by reference. NearSilo is ignored because a retried
     // submission may arrive through another silo, and a trial's accelerator because an upgrade changes it while its search runs.

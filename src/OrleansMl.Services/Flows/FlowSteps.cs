@@ -15,7 +15,7 @@ namespace OrleansMl.Services.Flows;
 /// <summary>All kinds of steps: those that are registered, and every kind of work that people may submit.</summary>
 public sealed class FlowSteps(
     IEnumerable<StepKind> steps,
-    IEnumerable<WorkKind> kinds,
+    WorkKinds kinds,
     IGrainFactory grains,
     WorkResultCache earlier,
     PromotionGatedModels judged,
@@ -29,7 +29,7 @@ public sealed class FlowSteps(
     public IReadOnlyList<string> Names =>
         [
             .. _steps
-                .Keys.Concat(kinds.Where(kind => kind.IsOpen).Select(kind => kind.Name))
+                .Keys.Concat(kinds.All.Where(kind => kind.IsOpen).Select(kind => kind.Name))
                 .Distinct()
                 .Order(StringComparer.Ordinal),
         ];
@@ -103,7 +103,7 @@ public sealed class FlowSteps(
 
         var fields = _steps.TryGetValue(step.Do, out var own)
             ? own.ResultFields
-            : WorkKind.Find(kinds, step.Do, fromOutside: true).ResultFields;
+            : WorkKind.Find(kinds.All, step.Do, fromOutside: true).ResultFields;
         return fields.Count == 0 || fields.Any(name => StepValues.AreAlike(name, field))
             ? null
             : $"step '{source}' has no result '{field}'{NearestName.Hint(field, fields)}";
@@ -113,15 +113,14 @@ public sealed class FlowSteps(
     public bool RunsCode(FlowPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        return plan.Steps.Any(step =>
-            kinds.Any(kind => kind.Name == step.Document.Do && kind.Options.RunsCode)
-        );
+        return plan.Steps.Any(step => kinds.Find(step.Document.Do) is { Options.RunsCode: true });
     }
 
     private IEnumerable<ResourceUse> GetUses(string kind, string document) =>
         _steps.TryGetValue(kind, out var step)
             ? step.GetUses(document)
-            : WorkKind.Find(kinds, kind, fromOutside: true).GetUses(document, []);
+            // A custom task that was already submitted keeps waiting while no silo has its type.
+            : kinds.Find(kind)?.GetUses(document, []) ?? [];
 
     private void Check(string kind, (string Document, IReadOnlyList<string> Open) draft)
     {
@@ -130,7 +129,7 @@ public sealed class FlowSteps(
             if (_steps.TryGetValue(kind, out var own))
                 own.Check(draft.Document);
             else
-                kinds.First(other => other.Name == kind).Check(draft.Document);
+                WorkKind.Find(kinds.All, kind, fromOutside: true).Check(draft.Document);
         }
         catch (InvalidInputException error) when (error.Details is not null || draft.Open.Count > 0)
         {
@@ -222,7 +221,7 @@ public sealed class FlowSteps(
 
     private async Task<WorkSnapshot?> FindAsync(string id, WorkSpec spec, CancellationToken stop)
     {
-        var kind = WorkKind.Find(kinds, spec.Kind, fromOutside: true);
+        var kind = WorkKind.Find(kinds.All, spec.Kind, fromOutside: true);
         var derivation = await earlier.DeriveAsync(kind, id, spec, stop);
         var found = await earlier.FindAsync(kind, derivation, stop);
         if (found is not null || derivation is not { Operation: SearchWork.Kind })

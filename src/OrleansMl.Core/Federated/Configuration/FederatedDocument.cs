@@ -117,7 +117,6 @@ public sealed record FederatedDocument : IUsesResources
     )
     {
         var (cohort, work) = (content.Cohort, content.Work);
-        var strategy = Declarations.NumbersOf(content.Strategy);
         return new FederatedSpec
         {
             Config = text,
@@ -143,9 +142,10 @@ public sealed record FederatedDocument : IUsesResources
             Work = work with
             {
                 Epochs = work.Steps is null || Says("work.epochs") ? work.Epochs : null,
-                Proximal = strategy.GetValueOrDefault(ServerStrategies.Proximal),
+                Proximal =
+                    content.Strategy.Type == FedAvg.ProximalType ? content.Strategy.Proximal : 0,
             },
-            Strategy = new StrategySpec { Type = content.Strategy.Type, Parameters = strategy },
+            Strategy = content.Strategy.ToSpec(),
             Aggregation = new AggregationSpec
             {
                 Rule = content.Aggregation.Rule,

@@ -71,6 +71,7 @@ internal static class FederatedSpecs
                 $"federated job '{now.Name}', model: the keys that say what is trained, such as output_features, lora and rates, cannot be changed after submission. Submit a new job."
             );
         RequireUnchanged("strategy.type", now.Strategy.Type, next.Strategy.Type);
+        RequireUnchanged("strategy.name", now.Strategy.Name, next.Strategy.Name);
         RequireUnchanged("secure", now.Secure is not null, next.Secure is not null);
         RequireUnchanged(
             "privacy.type",

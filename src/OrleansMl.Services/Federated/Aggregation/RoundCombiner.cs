@@ -167,6 +167,7 @@ public static class RoundCombiner
                 strategy.Apply(
                     new StrategyWindow
                     {
+                        Offset = offset,
                         Weights = weights,
                         Delta = delta,
                         Control = control,

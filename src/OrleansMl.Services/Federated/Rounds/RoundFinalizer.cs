@@ -11,7 +11,12 @@ using OrleansMl.Updates.Noise;
 namespace OrleansMl.Services.Federated.Rounds;
 
 /// <summary>Makes a round's next weights of what its leaves summed: as files, which then go into the store.</summary>
-internal sealed class RoundFinalizer(RoundFiles files, IUpdateLedger ledger, RoundModels models)
+internal sealed class RoundFinalizer(
+    RoundFiles files,
+    IUpdateLedger ledger,
+    RoundModels models,
+    CustomStrategies custom
+)
 {
     /// <summary>Makes them. Repeating gives the same hashes.</summary>
     /// <exception cref="InvalidDataException">The step gave no finite weights, or a file isn't what it should be.</exception>
@@ -163,7 +168,7 @@ internal sealed class RoundFinalizer(RoundFiles files, IUpdateLedger ledger, Rou
             Hold(await files.AcquireAsync(id, cancellationToken)).Path;
     }
 
-    private static CombinedWeights Combine(
+    private CombinedWeights Combine(
         RoundInput input,
         RoundForm form,
         ISumNoise? noise,
@@ -176,7 +181,7 @@ internal sealed class RoundFinalizer(RoundFiles files, IUpdateLedger ledger, Rou
                 : new RoundWorkers(Environment.ProcessorCount, "round");
         return RoundCombiner.Combine(
             input,
-            form.Strategy,
+            custom.Create(form.Brief.Spec, form.Layout) ?? form.Strategy,
             RobustRules.Create(form.Brief.Spec.Aggregation),
             noise,
             (IWorkers?)workers ?? InlineWorkers.Instance,

@@ -3,6 +3,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Submission;
 
 namespace OrleansMl.Services.Federated.Rounds;
@@ -13,6 +14,7 @@ internal sealed partial class RoundWork(
     ModelPreparation preparation,
     TrainingGraphs graphs,
     RoundFinalizer ending,
+    CustomStrategies strategies,
     ILogger<RoundWork> logger
 ) : IRoundWork, IDisposable
 {
@@ -47,6 +49,16 @@ internal sealed partial class RoundWork(
             ask.Round.Round,
             async (job, cancellationToken) =>
             {
+                // The round's updates are already acknowledged, so it waits for a corrected deployment instead of failing.
+                if (ask.Made is null && strategies.IsMissing(ask.Spec.Strategy))
+                {
+                    await job.HeldUpAsync(
+                        ask.Round.Round,
+                        $"The strategy '{ask.Spec.Strategy.Name}' is not registered on the silo that coordinates the job. Every silo must add it with AddOrleansMlStrategy."
+                    );
+                    return;
+                }
+
                 var result = await ending.CombineAsync(ask, cancellationToken);
                 await job.CombinedAsync(ask.Round.Round, result, cancellationToken);
             }

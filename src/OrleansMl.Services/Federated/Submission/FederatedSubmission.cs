@@ -8,6 +8,7 @@ using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Configuration;
 using OrleansMl.Core.Security;
 using OrleansMl.Core.Training.Configuration;
+using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Projects;
 using OrleansMl.Services.Serving.Routing;
 using OrleansMl.Services.Training;
@@ -19,13 +20,15 @@ namespace OrleansMl.Services.Federated.Submission;
 /// <param name="runs">Checks the run that makes the first weights.</param>
 /// <param name="projects">Determines which resources a job may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
+/// <param name="strategies">Validates a host's strategy.</param>
 /// <param name="startCheck">Checks the model; without it, an unsuitable model fails when the job is prepared.</param>
 public sealed class FederatedSubmission(
     IGrainFactory grains,
     RunSubmission runs,
     IProjects projects,
     ProjectStorage storage,
-    IStartCheck? startCheck = null
+    IStartCheck? startCheck = null,
+    CustomStrategies? strategies = null
 )
 {
     /// <summary>Submits a job. One of the same name and definition is the same job, whatever its aliases point at since.</summary>
@@ -105,6 +108,11 @@ public sealed class FederatedSubmission(
                 ? known!.Evaluation?.Dataset
                 : await DatasetAsync(document.Dataset, cancellationToken);
         var spec = document.Resolve(start, dataset, by);
+        if (strategies is not null)
+            spec = spec with
+            {
+                Strategy = await strategies.ResolveAsync(spec.Strategy, cancellationToken),
+            };
         foreach (var model in ClusterNames.Of(spec.Model))
             require(model);
 

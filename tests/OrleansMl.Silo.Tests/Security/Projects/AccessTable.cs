@@ -24,6 +24,8 @@ internal static class AccessTable
         POST /api/v1/runs/template <- {"dataset":"$","targets":["y"]}
         IDatasetGrain.GetAsync
         IDatasetGrain.GetVersionAsync
+        IDatasetExportGrain.ExportAsync
+        IDatasetValidationGrain.InferExpectationsAsync
         GET /api/v1/labelings/{labeling}
         ILabelingGrain.GetAsync
         GET /api/v1/datasets/{name}/privacy
@@ -289,6 +291,9 @@ internal static class AccessTable
         DELETE /api/v1/datasets/{name}
         DELETE /api/v1/datasets/{name}/versions/{version}
         IDatasetGrain.DeleteAsync
+        IDatasetValidationGrain.SetExpectationsAsync
+        IDatasetValidationGrain.BlockAsync
+        IDatasetValidationGrain.UnblockAsync
         DELETE /api/v1/resources/{kind}/{name} => /api/v1/resources/model/$@999
         POST /api/v1/trash/{kind}/{name}/restore => /api/v1/trash/model/$@999/restore
         DELETE /api/v1/trash/{kind}/{name} => /api/v1/trash/model/$@999
@@ -418,6 +423,7 @@ internal static class AccessTable
         GET /api/v1/trash
         GET /api/v1/retention
         GET /api/v1/datasets
+        ICatalogGrain.ListAsync
         GET /api/v1/labelings
 
         reader trainer operator admin | any | all models

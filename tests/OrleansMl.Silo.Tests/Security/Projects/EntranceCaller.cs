@@ -5,6 +5,7 @@ using System.Text;
 using Orleans;
 using Orleans.Runtime;
 using OrleansMl.Contracts.Features;
+using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Contracts.Trust;
 
@@ -105,6 +106,7 @@ internal sealed class EntranceCaller(ProjectSilo silo, string key, string token)
         type.Name switch
         {
             nameof(String) => "",
+            nameof(CatalogRequest) => new CatalogRequest { Kind = CatalogKind.Datasets },
             nameof(TrainingRunId) => new TrainingRunId(name),
             nameof(FeatureRequest) => new FeatureRequest { Features = [$"{name}:f"], Rows = [] },
             _ => type.IsValueType ? Activator.CreateInstance(type) : null,

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Engines.Onnx.Tests.Serving;
@@ -54,6 +55,15 @@ public sealed class ProjectVisibilityTests(ProjectSilo silo) : IClassFixture<Pro
         var first = await SendAsync(key, "GET /api/v1/models?limit=2");
         var second = await SendAsync(key, "GET /api/v1/models?limit=2&offset=2");
         Assert.Equal(["b.lent", "a.two", "a.one"], [.. Keys(first.Text), .. Keys(second.Text)]);
+        Assert.Equal(["b.lent", "a.two", "a.one"], await ListByGrainAsync(key, CatalogKind.Models));
+        Assert.Equal(
+            ["b.lent@1", "a.two@1", "a.one@1"],
+            await ListByGrainAsync(key, CatalogKind.ModelVersions)
+        );
+        var limited = await silo.CreateKeyAsync("a", AccessRole.Reader, "a.one");
+        await Assert.ThrowsAsync<AccessRefusedException>(() =>
+            ListByGrainAsync(limited, CatalogKind.ModelVersions)
+        );
         foreach (
             var route in new[]
             {
@@ -223,5 +233,17 @@ public sealed class ProjectVisibilityTests(ProjectSilo silo) : IClassFixture<Pro
             request.Content = new StringContent(body, Encoding.UTF8, "application/json");
         using var response = await silo.Http.SendAsync(request, Token);
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync(Token));
+    }
+
+    private async Task<IEnumerable<string>> ListByGrainAsync(string key, CatalogKind kind)
+    {
+        using var client = silo.ClientOf(key);
+        var issued = await client.Tokens.IssueAsync(new ClusterTokenRequest(), Token);
+        RequestContext.Set(GrainCallHeaders.Token, issued.Token);
+
+        var page = await silo
+            .Grains.GetGrain<ICatalogGrain>(ICatalogGrain.Key)
+            .ListAsync(new() { Kind = kind }, Token);
+        return page.Items.Select(item => item.Key);
     }
 }

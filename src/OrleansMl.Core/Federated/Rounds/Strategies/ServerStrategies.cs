@@ -15,9 +15,6 @@ public static class ServerStrategies
     private const string Fairness = "q";
     private const string MostLoss = "max_loss";
 
-    /// <summary>FedProx's key: goes into <see cref="LocalWork.Proximal"/>.</summary>
-    internal const string Proximal = "proximal";
-
     /// <summary>FedBuff's key: an update whose base is more versions old is refused when it comes.</summary>
     internal const string MaxStaleness = "max_staleness";
 
@@ -45,6 +42,7 @@ public static class ServerStrategies
             FedNova.Type => new FedNova(Get(LearningRate), most),
             QFedAvg.Type => new QFedAvg(Get(Fairness), 1 / work.LearningRate, Get(MostLoss)),
             FedBuff.Type => new FedBuff(Get(LearningRate)),
+            UnboundCustomStrategy.Type => new UnboundCustomStrategy(most),
             _ => throw new ArgumentException(
                 $"Unknown strategy '{spec.Type}'; expected one of {string.Join(", ", Types)}.",
                 nameof(spec)

@@ -1,4 +1,6 @@
 using OrleansMl.Contracts.Documents;
+using OrleansMl.Contracts.Federated;
+using OrleansMl.Core.Documents;
 
 namespace OrleansMl.Core.Federated.Rounds.Strategies;
 
@@ -20,7 +22,8 @@ internal sealed record StrategyParameters
         Scaffold.Type,
         FedNova.Type,
         QFedAvg.Type,
-        FedBuff.Type
+        FedBuff.Type,
+        UnboundCustomStrategy.Type
     )]
     public string Type { get; init; } = FedAvg.Type;
 
@@ -94,4 +97,30 @@ internal sealed record StrategyParameters
     )]
     [Range(0, 1_000_000)]
     public int MaxStaleness { get; init; } = 10;
+
+    [Key(
+        "The name under which the silos' host registered the strategy.",
+        For = UnboundCustomStrategy.Type,
+        Required = true
+    )]
+    [Text(DocumentTexts.Resource, 32, DocumentTexts.ResourcePattern)]
+    public string? Name { get; init; }
+
+    [Key(
+        "The custom strategy's parameters.",
+        For = UnboundCustomStrategy.Type,
+        Unset = "the strategy's defaults"
+    )]
+    [Count(1, 64, Keys = "names")]
+    public IReadOnlyDictionary<string, double> Parameters { get; init; } =
+        new Dictionary<string, double>();
+
+    public StrategySpec ToSpec() =>
+        new()
+        {
+            Type = Type,
+            Name = Name,
+            Parameters =
+                Type == UnboundCustomStrategy.Type ? Parameters : Declarations.NumbersOf(this),
+        };
 }

@@ -3,6 +3,9 @@ namespace OrleansMl.Core.Federated.Rounds.Strategies;
 /// <summary>A piece of the model for the server's step; all spans have as many elements.</summary>
 public readonly ref struct StrategyWindow
 {
+    /// <summary>The index of the first element among all shared weights.</summary>
+    public long Offset { get; init; }
+
     /// <summary>The weights, to be changed in place.</summary>
     public required Span<float> Weights { get; init; }
 
