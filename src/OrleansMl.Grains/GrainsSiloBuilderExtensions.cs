@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Placement;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Events;
 using OrleansMl.Core.Explanations.Perturbation;
@@ -33,6 +34,7 @@ using OrleansMl.Grains.Training;
 using OrleansMl.Grains.Work;
 using OrleansMl.Services;
 using OrleansMl.Services.Comparisons;
+using OrleansMl.Services.Connections;
 using OrleansMl.Services.Datasets;
 using OrleansMl.Services.Events;
 using OrleansMl.Services.Features.Inputs;
@@ -196,6 +198,9 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<FlowTriggerSources>();
         services.AddCheckedOptions<FlowOptions>(FlowOptions.Section);
         services.AddFlowSteps();
+
+        services.AddCheckedOptions<SourceOptions>(SourceOptions.Section);
+        services.AddSingleton<IConnections, ConfiguredConnections>();
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansMl.Bridges;
 using OrleansMl.Bridges.Events;
+using OrleansMl.Connectors;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Devices;
 using OrleansMl.Core.Operations;
@@ -70,6 +71,7 @@ internal static class SiloServices
         services.AddHistorySampling(configuration.Silo.Name, data.Path);
         services.AddOrleansMlEvents();
         services.AddOrleansMlDeletion();
+        services.AddOrleansMlConnectors();
         var nats = new NatsOptions();
         configuration.Fill(NatsOptions.Section, nats);
         var kafka = new KafkaOptions();

@@ -1,6 +1,7 @@
 using OrleansMl.Bridges.Events;
 using OrleansMl.Console;
 using OrleansMl.Core.Code;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Explanations.Perturbation;
 using OrleansMl.Core.History;
@@ -82,6 +83,7 @@ internal static class ConfigurationSections
         (ScoringOptions.Section, () => new ScoringOptions()),
         (ScheduleOptions.Section, () => new ScheduleOptions()),
         (FlowOptions.Section, () => new FlowOptions()),
+        (SourceOptions.Section, () => new SourceOptions()),
         (TrafficOptions.Section, () => new TrafficOptions()),
         (ResponseCacheOptions.Section, () => new ResponseCacheOptions()),
         (KeyRingOptions.Section, () => new KeyRingOptions()),
