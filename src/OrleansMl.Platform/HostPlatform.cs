@@ -22,6 +22,12 @@ public static class HostPlatform
             ? $"{RuntimeInformation.RuntimeIdentifier} with {PortableVariable}"
             : RuntimeInformation.RuntimeIdentifier;
 
+    /// <summary>Why scripts and notebooks cannot run in this process, or null if they can.</summary>
+    public static string? MissingSandbox =>
+        HasLinuxFacilities
+            ? null
+            : $"Scripts and notebooks run only on Linux: their sandbox and resource limits are not available on {Name}. Run the silo in WSL 2, in a container or on a Linux machine.";
+
     /// <summary>Starts, stops and kills silos and workers.</summary>
     public static IProcessControl Processes { get; } =
         HasLinuxFacilities ? new LinuxProcessControl() : new PortableProcessControl();

@@ -12,6 +12,10 @@ public static class NativeLibraries
         "vcomp140.dll",
     ];
 
+    /// <summary>The error of a worker that was packaged without LightGBM.</summary>
+    public static string MissingLightGbm =>
+        $"Boosted trees cannot be trained here: the worker for {RuntimeInformation.RuntimeIdentifier} does not include LightGBM, which is published only for x64 CPUs. Use 'model_type: network', or train on an x64 machine. Trained tree models can be served on every platform.";
+
     /// <summary>Returns the path of this platform's first library that matches a file name pattern, or null.</summary>
     public static string? Find(string pattern) =>
         $"{AppContext.GetData("NATIVE_DLL_SEARCH_DIRECTORIES")}{Path.PathSeparator}{AppContext.BaseDirectory}"

@@ -1,3 +1,4 @@
+using OrleansMl.Platform;
 using OrleansMl.Silo;
 
-return await SiloProgram.RunAsync(args);
+return await SiloProgram.RunAsync(HostPlatform.Processes.CompleteDetach(args));

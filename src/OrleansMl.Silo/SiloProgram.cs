@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Platform;
 using OrleansMl.Silo.Doctor;
 using OrleansMl.Silo.Operations;
 
@@ -34,6 +35,8 @@ internal static partial class SiloProgram
             var configuration = SiloConfiguration.Load(line, ReadEnvironment());
             if (line.CheckOnly)
                 return Print("The configuration is valid.");
+            if (NativeLibraries.FindMissingPrerequisite() is { } missing)
+                return Refuse([missing]);
             NativeEnvironment.OrderCudaDevices();
             if (line.Doctor)
                 return await NodeDoctor.RunAsync(configuration) ? Stopped : Failed;
@@ -73,6 +76,7 @@ internal static partial class SiloProgram
             configuration.Silo.Labels
         );
         await using var app = SiloHost.Build(configuration, data, endpoints, identity, adjust);
+        using var requests = HostPlatform.Processes.ListenForStop(app.Lifetime.StopApplication);
         var logger = app.Services.GetRequiredService<ILogger<SiloIdentity>>();
         try
         {

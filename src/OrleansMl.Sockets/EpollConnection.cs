@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
@@ -12,6 +13,7 @@ namespace OrleansMl.Sockets;
 /// A connection between its socket and the server's pipes. What comes in is handled on the loop's thread, and an answer is sent on the
 /// thread that writes it; only who had to wait, because the other side of a pipe was full, goes on on the thread pool.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed partial class EpollConnection
     : DefaultConnectionContext,
         IMemoryPoolFeature,

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Sockets;
 
@@ -10,7 +11,7 @@ public static class EpollHosting
 {
     /// <summary>
     /// Handles requests at the addresses that the settings take on the threads that watch their sockets; after Kestrel.
-    /// What may block or take long there is to be moved to the thread pool, as the gateway's routes do. Without effect but on Linux.
+    /// What may block or take long there is to be moved to the thread pool, as the gateway's routes do. Other platforms keep Kestrel's own transport.
     /// </summary>
     public static IWebHostBuilder UseEpoll(this IWebHostBuilder web, EpollSettings settings) =>
         web.UseEpoll(_ => settings);
@@ -22,7 +23,7 @@ public static class EpollHosting
     ) =>
         web.ConfigureServices(services =>
         {
-            if (!OperatingSystem.IsLinux())
+            if (!HostPlatform.HasLinuxFacilities)
                 return;
             services.TryAddSingleton(TimeProvider.System);
             services.AddSingleton(settings);

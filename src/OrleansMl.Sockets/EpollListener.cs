@@ -1,12 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace OrleansMl.Sockets;
 
 /// <summary>Accepts connections and deals them out to the loops.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed partial class EpollListener : IConnectionListener
 {
     // How long until a connection that was lacking a file handle is tried again: nothing tells when one is free.

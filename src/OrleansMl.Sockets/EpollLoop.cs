@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Serving.Batching;
 
@@ -12,6 +13,7 @@ namespace OrleansMl.Sockets;
 /// A thread that watches sockets and goes on itself with whoever waits for one. The runtime's own threads of that kind stay out of it,
 /// so that nobody else's sockets (a database driver's, a broker's, those between silos) are touched.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe partial class EpollLoop : RequestThread, IDisposable
 {
     private const int MaxEvents = 256;

@@ -1,9 +1,11 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace OrleansMl.Sockets;
 
 /// <summary>A socket that a loop watches. What it tells is kept until the owner asks, so that a socket is registered once.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class EpollSocket(SafeHandle handle, EpollLoop loop)
 {
     private const uint Reading =

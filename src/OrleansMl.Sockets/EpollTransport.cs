@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
@@ -11,6 +12,7 @@ namespace OrleansMl.Sockets;
 /// Gives Kestrel connections whose requests are handled on the threads that watch the sockets. Linux alone; the framework's own
 /// transport stays for every other address.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class EpollTransport(
     EpollSettings settings,
     IMemoryPoolFactory<byte> pools,
@@ -23,9 +25,7 @@ internal sealed class EpollTransport(
     private bool _disposed;
 
     public bool CanBind(EndPoint endpoint) =>
-        OperatingSystem.IsLinux()
-        && endpoint is IPEndPoint or UnixDomainSocketEndPoint
-        && settings.Takes(endpoint);
+        endpoint is IPEndPoint or UnixDomainSocketEndPoint && settings.Takes(endpoint);
 
     public ValueTask<IConnectionListener> BindAsync(
         EndPoint endpoint,

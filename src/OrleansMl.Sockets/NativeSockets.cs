@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace OrleansMl.Sockets;
 
 /// <summary>Linux's calls for sockets. Numbers are those of all architectures that .NET runs on.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class NativeSockets
 {
     public const int Interrupted = 4;

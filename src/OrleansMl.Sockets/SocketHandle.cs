@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
 namespace OrleansMl.Sockets;
@@ -5,6 +6,7 @@ namespace OrleansMl.Sockets;
 /// <summary>
 /// Owns a file descriptor. Calls in progress hold it: a number that was closed, and perhaps given to another socket since, is never used.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class SocketHandle : SafeHandleZeroOrMinusOneIsInvalid
 {
     /// <summary>Takes a descriptor over.</summary>

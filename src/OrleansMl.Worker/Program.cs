@@ -10,7 +10,7 @@ using OrleansMl.Data;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Torch;
 using OrleansMl.Engines.Torch.Devices;
-using OrleansMl.Worker.Operations;
+using OrleansMl.Platform;
 using OrleansMl.Worker.Training;
 
 if (args is ["--probe", { Length: > 0 } device])
@@ -26,8 +26,7 @@ if (args is not ["--socket", { Length: > 0 } socketPath])
     );
     return WorkerProtocol.ExitUsage;
 }
-WorkerProcessControl.LeaveParentGroup();
-WorkerProcessControl.PreferAsOutOfMemoryVictim();
+HostPlatform.Processes.IsolateWorker();
 
 // A service manager or terminal may signal the silo's whole group: the silo decides what its workers do about it, and a
 // worker whose silo is gone ends by itself.
@@ -53,6 +52,8 @@ var engine = new Lazy<TorchTrainingEngine>(() =>
         graphs: services.GetRequiredService<IGraphRunner>()
     )
 );
-return new WorkerHost(() => engine.Value, TimeProvider.System, WorkerProcessControl.Exit).Run(
-    socketPath
-);
+return new WorkerHost(
+    () => engine.Value,
+    TimeProvider.System,
+    HostPlatform.Processes.ExitImmediately
+).Run(socketPath);

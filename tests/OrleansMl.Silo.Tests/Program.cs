@@ -1,19 +1,19 @@
 using OrleansMl.Grains.Tests.Work;
+using OrleansMl.Platform;
 using OrleansMl.Silo;
 using OrleansMl.Silo.Tests;
 using OrleansMl.Silo.Tests.Serving.Fuzzing;
 using OrleansMl.Silo.Tests.Training;
-using OrleansMl.Worker.Operations;
 using OrleansMl.Worker.Training;
 
 // Started by a supervisor under test, this program is a worker with a fake engine; else it runs the tests.
 if (args is ["--socket", var socketPath])
 {
-    WorkerProcessControl.LeaveParentGroup();
+    HostPlatform.Processes.IsolateWorker();
     return new WorkerHost(
         () => new ScriptedEngine(),
         TimeProvider.System,
-        WorkerProcessControl.Exit
+        HostPlatform.Processes.ExitImmediately
     ).Run(socketPath);
 }
 

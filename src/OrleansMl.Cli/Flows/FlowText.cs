@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Flows;
 using OrleansMl.Contracts.Serving.Schedules;
 using OrleansMl.Core.Flows;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Flows;
 
@@ -67,14 +68,12 @@ internal static class FlowText
         var schedule = FlowDocument.TryParse(flow.Document, out var plan, out _)
             ? plan.Document.Schedule
             : null;
-        var zone =
-            schedule is { TimeZone: not "UTC" }
-            && TimeZoneInfo.TryFindSystemTimeZoneById(schedule.TimeZone, out var found)
-                ? found
-                : null;
+        var zone = schedule is { TimeZone: not "UTC" }
+            ? IanaTimeZones.Find(schedule.TimeZone)
+            : null;
         foreach (var time in flow.Next)
             session.Line(
-                $"{TextFormat.Time(time)}  scheduled run{(zone is null ? "" : $" ({TimeZoneInfo.ConvertTime(time, zone):ddd HH:mm} in {zone.Id})")}"
+                $"{TextFormat.Time(time)}  scheduled run{(zone is null ? "" : $" ({TimeZoneInfo.ConvertTime(time, zone):ddd HH:mm} in {schedule!.TimeZone})")}"
             );
         if (schedule is null)
             return;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json;
 using OrleansMl.Contracts;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Operations;
 
@@ -61,7 +62,9 @@ internal static class DoctorCommand
         if (!session.Json)
             session.Line($"Checking {silo.Source}");
         using var process = Process.Start(start)!;
-        await using var stopping = session.Stopping.Register(() => SiloSignals.Stop(process));
+        await using var stopping = session.Stopping.Register(() =>
+            HostPlatform.Processes.RequestStop(process)
+        );
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         var output = await process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         await process.WaitForExitAsync(CancellationToken.None);

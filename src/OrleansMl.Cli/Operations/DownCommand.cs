@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.ComponentModel;
 using System.Diagnostics;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Operations;
 
@@ -24,10 +26,10 @@ internal static class DownCommand
     private static async Task<int> RunAsync(CliSession session, string data)
     {
         var record = SiloRecord.Read(data);
-        using var silo = Find(record.ProcessId);
+        using var silo = Find(record.ProcessId, data);
         if (silo is not null)
         {
-            SiloSignals.Stop(silo);
+            HostPlatform.Processes.RequestStop(silo);
             await silo.WaitForExitAsync(session.Stopping);
         }
         session.Result(
@@ -45,29 +47,44 @@ internal static class DownCommand
     }
 
     /// <summary>Returns the silo process with this ID, or null if it has ended.</summary>
-    internal static Process? Find(int id)
+    internal static Process? Find(int id, string data)
     {
         try
         {
             var process = Process.GetProcessById(id);
             // Ids are used again: another program must not get the signal.
-            if (IsSilo(process))
+            if (IsSilo(process, data))
                 return process;
             process.Dispose();
             return null;
         }
-        catch (ArgumentException)
+        catch (Exception e) when (e is ArgumentException or InvalidOperationException)
         {
             // No process has the id: the silo has ended.
             return null;
         }
     }
 
-    private static bool IsSilo(Process process)
+    private static bool IsSilo(Process process, string data)
     {
         var commandLine = $"/proc/{process.Id}/cmdline";
-        return File.Exists(commandLine)
-            ? File.ReadAllText(commandLine).Contains("OrleansMl.Silo", StringComparison.Ordinal)
-            : process.ProcessName is "dotnet" or "OrleansMl.Silo";
+        if (HostPlatform.HasLinuxFacilities && File.Exists(commandLine))
+            return File.ReadAllText(commandLine)
+                .Contains("OrleansMl.Silo", StringComparison.Ordinal);
+
+        try
+        {
+            // A process that reuses the ID has started after the silo wrote its record.
+            return process.ProcessName is "dotnet" or "OrleansMl.Silo"
+                && process.StartTime.ToUniversalTime()
+                    <= File.GetLastWriteTimeUtc(Path.Combine(data, SiloRecord.FileName));
+        }
+        catch (Win32Exception e)
+        {
+            throw new IOException(
+                $"Process {process.Id} cannot be inspected: {e.Message} Run this command as the silo's user.",
+                e
+            );
+        }
     }
 }

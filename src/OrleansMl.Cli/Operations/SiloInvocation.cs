@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Operations;
 
@@ -71,13 +72,19 @@ internal sealed record SiloInvocation(string Source, IReadOnlyList<string> Argum
     // The silo's record leaves out its arguments and environment, which may hold passwords.
     private static SiloInvocation? OfRunningSilo(string data)
     {
-        if (!OperatingSystem.IsLinux() || !File.Exists(Path.Combine(data, SiloRecord.FileName)))
+        if (!File.Exists(Path.Combine(data, SiloRecord.FileName)))
             return null;
 
         var record = SiloRecord.Read(data);
-        using var process = DownCommand.Find(record.ProcessId);
+        using var process = DownCommand.Find(record.ProcessId, data);
         if (process is null)
             return null;
+
+        if (!HostPlatform.HasLinuxFacilities)
+            return new SiloInvocation(
+                $"the default configuration with data in {data}. The running silo's arguments cannot be read on {HostPlatform.Name}; repeat them after '--'.",
+                ["--data", data]
+            );
 
         var arguments = Read("cmdline")
             .SkipWhile(argument => !argument.Contains("OrleansMl.Silo", StringComparison.Ordinal))

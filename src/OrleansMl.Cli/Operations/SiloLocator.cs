@@ -37,7 +37,13 @@ internal static class SiloLocator
         }
         foreach (var folder in new[] { "silo", "../silo", "." })
         {
-            yield return Path.GetFullPath(Path.Combine(baseDirectory, folder, Name));
+            yield return Path.GetFullPath(
+                Path.Combine(
+                    baseDirectory,
+                    folder,
+                    OperatingSystem.IsWindows() ? $"{Name}.exe" : Name
+                )
+            );
             yield return Path.GetFullPath(Path.Combine(baseDirectory, folder, $"{Name}.dll"));
         }
         // …/src/OrleansMl.Cli/bin/Release/net10.0: the silo of the same configuration first.

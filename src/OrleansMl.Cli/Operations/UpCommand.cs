@@ -3,6 +3,7 @@ using System.Net;
 using OrleansMl.Cli.Flows;
 using OrleansMl.Client;
 using OrleansMl.Contracts;
+using OrleansMl.Platform;
 using OrleansMl.Silo.Operations;
 
 namespace OrleansMl.Cli.Operations;
@@ -122,7 +123,7 @@ internal static class UpCommand
         var log = Path.Combine(dataDirectory, "silo.log");
         var logged = File.Exists(log) ? new FileInfo(log).Length : 0;
         using var silo = plan.Detach
-            ? SiloProcess.StartDetached(command, log)
+            ? HostPlatform.Processes.StartDetached(command, log)
             : SiloProcess.StartAttached(command);
         try
         {
@@ -168,14 +169,14 @@ internal static class UpCommand
         }
         catch (OperationCanceledException) when (session.Stopping.IsCancellationRequested)
         {
-            SiloSignals.Stop(silo);
+            HostPlatform.Processes.RequestStop(silo);
             // The silo checkpoints and hands over: it ends by itself, or at the second Ctrl+C.
             await silo.WaitForExitAsync(CancellationToken.None);
             return silo.ExitCode == 0 ? ExitCodes.Done : ExitCodes.Failed;
         }
         catch
         {
-            SiloSignals.Stop(silo);
+            HostPlatform.Processes.RequestStop(silo);
             throw;
         }
     }

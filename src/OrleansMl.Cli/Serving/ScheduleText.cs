@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Serving;
 
@@ -59,7 +60,7 @@ internal static class ScheduleText
     /// <summary>The time as clocks in the schedule's zone have it, with the offset that then holds.</summary>
     private static string Local(DateTimeOffset time, BatchScheduleSpec spec) =>
         (
-            TimeZoneInfo.TryFindSystemTimeZoneById(spec.TimeZone, out var zone)
+            IanaTimeZones.Find(spec.TimeZone) is { } zone
                 ? TimeZoneInfo.ConvertTime(time, zone)
                 : time
         ).ToString("yyyy-MM-dd HH:mm:sszzz", CultureInfo.InvariantCulture);

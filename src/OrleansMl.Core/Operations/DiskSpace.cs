@@ -9,7 +9,7 @@ public static class DiskSpace
     private static readonly int[] FullResults =
     [
         NoSpaceLeft,
-        122,
+        OperatingSystem.IsMacOS() ? 69 : 122,
         unchecked((int)0x80070070),
         unchecked((int)0x80070027),
     ];

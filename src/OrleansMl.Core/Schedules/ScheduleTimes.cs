@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using Cronos;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Schedules;
 
@@ -63,8 +64,7 @@ public sealed class ScheduleTimes
             problem = $"cron: expected 1 to {MaxCron} characters, got {spec.Cron.Length}.";
         else if (
             spec.TimeZone.Length is 0 or > MaxZone
-            || !TimeZoneInfo.TryFindSystemTimeZoneById(spec.TimeZone, out var zone)
-            || !(zone.HasIanaId || zone.Id == "UTC")
+            || IanaTimeZones.Find(spec.TimeZone) is not { } zone
         )
             problem =
                 $"time_zone: expected an IANA time zone such as Europe/Berlin, got '{(spec.TimeZone.Length > MaxZone ? spec.TimeZone[..MaxZone] : spec.TimeZone)}'.";

@@ -1,22 +1,23 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Engines.Torch.Devices;
 
 /// <summary>Loads LibTorch's OpenMP runtime without LibTorch, so that a process can train trees now and a network later with one runtime.</summary>
 internal static class TorchOpenMp
 {
-    private static readonly Lazy<nint> Runtime = new(() =>
-    {
-        var folders =
-            $"{AppContext.GetData("NATIVE_DLL_SEARCH_DIRECTORIES")}{Path.PathSeparator}{AppContext.BaseDirectory}";
-        var file = folders
-            .Split(Path.PathSeparator)
-            .Where(Directory.Exists)
-            .SelectMany(folder => Directory.EnumerateFiles(folder, "libgomp*.so.1"))
-            .FirstOrDefault();
-        return file is not null && NativeLibrary.TryLoad(file, out var handle) ? handle : 0;
-    });
+    // LibTorch for macOS looks for these two in Homebrew's folder and on its build machine, unless they are loaded already.
+    private static readonly string[] Patterns = OperatingSystem.IsMacOS()
+        ? ["libomp.dylib", "libc10.dylib"]
+        : ["libgomp*.so.1"];
+
+    private static readonly Lazy<nint[]> Handles = new(() => Array.ConvertAll(Patterns, TryLoad));
 
     /// <summary>Loads the runtime if this build of LibTorch brings one.</summary>
-    public static void Load() => _ = Runtime.Value;
+    public static void Load() => _ = Handles.Value;
+
+    private static nint TryLoad(string pattern) =>
+        NativeLibraries.Find(pattern) is { } file && NativeLibrary.TryLoad(file, out var handle)
+            ? handle
+            : 0;
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Gateway.Datasets;
 
@@ -94,6 +95,9 @@ internal static class ImportRoots
         foreach (var root in roots.Where(root => IsUnder(file, root)))
         {
             var parts = Path.GetRelativePath(root, file).Split(Path.DirectorySeparatorChar);
+            if (parts.Length > 1 && !HasExactName(root, parts[0]))
+                return null;
+
             // Roots may be nested, and a project's folder under any of them is the project's.
             if (
                 parts is [var folder and not ProjectSnapshot.DefaultName, _, ..]
@@ -104,6 +108,11 @@ internal static class ImportRoots
         }
         return owner;
     }
+
+    // Windows and macOS open a project's folder under other spellings too, which would pass for the default project's.
+    private static bool HasExactName(string root, string folder) =>
+        HostPlatform.HasLinuxFacilities
+        || Directory.EnumerateDirectories(root).Any(path => Path.GetFileName(path) == folder);
 
     private static bool IsUnder(string path, string root) =>
         path.StartsWith(

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.History;
 
@@ -59,7 +60,8 @@ internal sealed class MachineUsage(TimeProvider time, string root = "/")
             ? Math.Min(Parse(quota) / Parse(period), Environment.ProcessorCount)
             : Environment.ProcessorCount;
 
-    private bool Exists(string file) => File.Exists(Path.Combine(root, file));
+    private bool Exists(string file) =>
+        HostPlatform.HasLinuxFacilities && File.Exists(Path.Combine(root, file));
 
     private double? Find(string file, string key) =>
         Exists(file)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Operations;
 
@@ -12,7 +13,7 @@ internal static class ContainerMemory
     public static long? ReadLimit(string root = "/")
     {
         var file = Path.Combine(root, "proc/self/cgroup");
-        if (!File.Exists(file))
+        if (!HostPlatform.HasLinuxFacilities || !File.Exists(file))
             return null;
         var machine = MachineBytes(Path.Combine(root, "proc/meminfo"));
         var smallest = machine;

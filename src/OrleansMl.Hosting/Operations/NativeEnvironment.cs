@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using OrleansMl.Core.Work;
 
 namespace OrleansMl.Hosting.Operations;
@@ -39,9 +40,11 @@ internal static partial class NativeEnvironment
     // Octal 077.
     private const uint OthersBits = 63;
 
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport("libc", EntryPoint = "umask")]
     private static partial uint SetMask(uint mask);
 
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport(
         "libc",
         EntryPoint = "setenv",

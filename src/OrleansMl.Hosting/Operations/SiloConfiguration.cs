@@ -4,6 +4,7 @@ using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway;
 using OrleansMl.Gateway.Security;
+using OrleansMl.Platform;
 using OrleansMl.Services.Code;
 using OrleansMl.Storage;
 
@@ -54,7 +55,7 @@ internal sealed class SiloConfiguration
         && !Security.ClusterTls.IsConfigured();
 
     /// <summary>Whether the silo runs scripts and notebooks.</summary>
-    public bool RunsCode => Code.Enabled ?? (IsLocalOnly && OperatingSystem.IsLinux());
+    public bool RunsCode => Code.Enabled ?? (IsLocalOnly && HostPlatform.HasLinuxFacilities);
 
     /// <summary>The whole, for sections that others read.</summary>
     public required IConfiguration Root { get; init; }
@@ -131,8 +132,12 @@ internal sealed class SiloConfiguration
         if (!RunsCode || !Silo.Roles.Contains(SiloRoles.Train))
             yield break;
 
-        if (!OperatingSystem.IsLinux())
-            yield return "Code:Enabled: scripts and notebooks run only on Linux.";
+        if (HostPlatform.MissingSandbox is { } missing)
+        {
+            yield return $"Code:Enabled: {missing}";
+            yield break;
+        }
+
         foreach (var error in new CodeEnvironments(Code).Validate())
             yield return error;
 

@@ -295,8 +295,9 @@ internal sealed class TrialWork(
         string path
     )
     {
-        await using var file = File.OpenRead(path);
-        var id = await work.StoreAsync(name, file);
+        ArtifactId id;
+        await using (var file = File.OpenRead(path))
+            id = await work.StoreAsync(name, file);
         File.Delete(path);
         return id;
     }

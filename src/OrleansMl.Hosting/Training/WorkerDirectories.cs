@@ -43,7 +43,8 @@ internal sealed class WorkerDirectories : IDisposable
     /// <summary>A new, empty folder for an attempt.</summary>
     public string CreateScratch(string run, int attempt)
     {
-        var path = Path.Combine(Scratch, $"{run}.{attempt}.{Interlocked.Increment(ref _next)}");
+        // The number comes first, because Windows reserves names such as "aux.1".
+        var path = Path.Combine(Scratch, $"{Interlocked.Increment(ref _next)}.{run}.{attempt}");
         Directory.CreateDirectory(path);
         return path;
     }

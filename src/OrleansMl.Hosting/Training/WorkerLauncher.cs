@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Options;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Training;
 
@@ -65,6 +66,9 @@ internal sealed partial class WorkerLauncher(
             )
                 environment.Remove(name);
         }
+        if (!HostPlatform.HasLinuxFacilities)
+            environment[HostPlatform.PortableVariable] = "1";
+
         var count = threads.ToString(CultureInfo.InvariantCulture);
         environment["OMP_NUM_THREADS"] = count;
         environment["MKL_NUM_THREADS"] = count;

@@ -1,37 +1,17 @@
-using System.Net.Sockets;
 using OrleansMl.Core.Training.Workers;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Training;
 
 /// <summary>The silo's end of one worker's socket: listens on a path that only this user can reach, and takes one connection per job.</summary>
-internal sealed class WorkerLink : IDisposable
+internal sealed class WorkerLink(string path) : IDisposable
 {
-    private readonly Socket _listener = new(
-        AddressFamily.Unix,
-        SocketType.Stream,
-        ProtocolType.Unspecified
-    );
+    private readonly ILocalListener _listener = HostPlatform.Transport.Listen(path);
     private WorkerChannel? _channel;
 
-    /// <summary>Listens on the path.</summary>
-    public WorkerLink(string path)
-    {
-        Path = path;
-        try
-        {
-            _listener.Bind(new UnixDomainSocketEndPoint(path));
-            _listener.Listen(1);
-        }
-        catch
-        {
-            _listener.Dispose();
-            throw;
-        }
-    }
-
     /// <summary>Where it listens.</summary>
-    public string Path { get; }
+    public string Path { get; } = path;
 
     /// <summary>The connection.</summary>
     public WorkerChannel Channel =>
@@ -41,9 +21,9 @@ internal sealed class WorkerLink : IDisposable
     /// <exception cref="WorkerProtocolException">What connected is no worker of this version.</exception>
     public async Task ConnectAsync(SiloHello hello, CancellationToken cancellationToken)
     {
-        var socket = await _listener.AcceptAsync(cancellationToken);
+        var stream = await _listener.AcceptAsync(cancellationToken);
         _channel?.Dispose();
-        _channel = new WorkerChannel(new NetworkStream(socket, ownsSocket: true));
+        _channel = new WorkerChannel(stream);
         await _channel.SendAsync(hello, cancellationToken);
         if (await _channel.ReceiveAsync(cancellationToken) is not WorkerHello answer)
             throw new WorkerProtocolException(

@@ -45,6 +45,12 @@ internal static class WorkerLocation
     private static IEnumerable<string> Candidates(string baseDirectory)
     {
         var executable = OperatingSystem.IsWindows() ? Program + ".exe" : Program;
+        // The archives for Windows and macOS bundle a runtime without the dotnet program.
+        if (
+            Directory.Exists(Path.Combine(baseDirectory, "..", "dotnet"))
+            && !Path.IsPathRooted(FindDotnet())
+        )
+            yield return Path.Combine(baseDirectory, "worker", executable);
         yield return Path.Combine(baseDirectory, "worker", Program + ".dll");
         yield return Path.Combine(baseDirectory, "worker", executable);
         // <tree>/src/OrleansMl.Silo/bin/<configuration>/<framework>/ has its sibling in <tree>/src/OrleansMl.Worker/bin/….

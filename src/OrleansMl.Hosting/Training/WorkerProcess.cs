@@ -1,17 +1,13 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Hosting.Training;
 
 /// <summary>A started worker process, its last lines, and its end.</summary>
-internal sealed partial class WorkerProcess : IDisposable
+internal sealed class WorkerProcess : IDisposable
 {
     private const int MaxLineLength = 1_000;
-    private const int KillSignal = 9;
-    private const int ProcessScope = 0;
-    private const int NicenessStep = 10;
     private readonly Process _process;
     private readonly int _tailLines;
     private readonly Action<string> _onLine;
@@ -46,7 +42,8 @@ internal sealed partial class WorkerProcess : IDisposable
                 _process.Refresh();
                 return _process.HasExited ? 0 : _process.WorkingSet64;
             }
-            catch (InvalidOperationException)
+            catch (Exception e)
+                when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
             {
                 // It ended between the two reads.
                 return 0;
@@ -59,7 +56,7 @@ internal sealed partial class WorkerProcess : IDisposable
 
     /// <summary>How it ended, for people.</summary>
     public string ExitDescription =>
-        _process.ExitCode is > 128 and < 128 + 65
+        !OperatingSystem.IsWindows() && _process.ExitCode is > 128 and < 128 + 65
             ? $"was killed by signal {(_process.ExitCode - 128).ToString(CultureInfo.InvariantCulture)}"
             : $"ended with exit code {_process.ExitCode.ToString(CultureInfo.InvariantCulture)}";
 
@@ -87,21 +84,7 @@ internal sealed partial class WorkerProcess : IDisposable
     public void GiveWay()
     {
         GivesWay = true;
-        if (!OperatingSystem.IsWindows())
-        {
-            // Relative to the silo, whose own priority an operator may have changed. A failure leaves the priority as it is.
-            _ = SetPriority(ProcessScope, Id, GetPriority(ProcessScope, 0) + NicenessStep);
-            return;
-        }
-
-        try
-        {
-            _process.PriorityClass = ProcessPriorityClass.BelowNormal;
-        }
-        catch (Exception error) when (error is InvalidOperationException or Win32Exception)
-        {
-            // It has ended, or this system permits it to nobody.
-        }
+        HostPlatform.Processes.LowerPriority(_process);
     }
 
     /// <summary>Starts the process.</summary>
@@ -130,15 +113,7 @@ internal sealed partial class WorkerProcess : IDisposable
     }
 
     /// <summary>Kills it and its children; nothing happens when it has ended.</summary>
-    public void Kill()
-    {
-        if (_process.HasExited)
-            return;
-        // The worker leads a process group of its own. Before it does, the first call finds no such group.
-        if (!OperatingSystem.IsWindows())
-            _ = KillNative(-Id, KillSignal);
-        _process.Kill();
-    }
+    public void Kill() => HostPlatform.Processes.KillTree(_process);
 
     /// <inheritdoc/>
     public void Dispose() => _process.Dispose();
@@ -157,13 +132,4 @@ internal sealed partial class WorkerProcess : IDisposable
         }
         _onLine(line);
     }
-
-    [LibraryImport("libc", EntryPoint = "getpriority")]
-    private static partial int GetPriority(int scope, int id);
-
-    [LibraryImport("libc", EntryPoint = "setpriority")]
-    private static partial int SetPriority(int scope, int id, int niceness);
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int KillNative(int pid, int signal);
 }

@@ -4,6 +4,7 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Platform;
 using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Code;
@@ -25,7 +26,8 @@ public sealed class CodeAccess(
     {
         if (!silo.IsEnabled && FindMetadata(SiloMetadataKeys.RunsCode) is null)
             throw new AccessRefusedException(
-                "This cluster does not run scripts or notebooks. An operator can turn them on with the silo option Code:Enabled; see docs/operations/code-environments.md."
+                HostPlatform.MissingSandbox
+                    ?? "This cluster does not run scripts or notebooks. An operator can turn them on with the silo option Code:Enabled; see docs/operations/code-environments.md."
             );
 
         var json = CurrentOwner.Json ?? (silo.TrustsClients ? TaskOwner.Local.ToJson() : null);

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
@@ -66,6 +67,9 @@ public sealed class CodeFolders
     /// <exception cref="IOException">The file does not exist, or its path contains a symbolic link.</exception>
     public Stream OpenRead(string path)
     {
+        if (!OperatingSystem.IsLinux())
+            throw new PlatformNotSupportedException("Scripts and notebooks run only on Linux.");
+
         var file = new FileInfo(path);
         if (file.LinkTarget is not null || !path.StartsWith(Root, StringComparison.Ordinal))
             throw new IOException($"'{path}' is a symbolic link, or outside the task's folders.");
@@ -95,6 +99,7 @@ public sealed class CodeFolders
     }
 
     /// <summary>Returns the path of an open file as the kernel resolved it.</summary>
+    [SupportedOSPlatform("linux")]
     internal static string? GetRealPath(FileStream stream) =>
         new FileInfo($"/proc/self/fd/{stream.SafeFileHandle.DangerousGetHandle()}").LinkTarget;
 
@@ -146,6 +151,7 @@ public sealed class CodeFolders
         entry.Attributes.HasFlag(FileAttributes.ReparsePoint);
 
 #pragma warning disable SYSLIB1054 // The generated marshalling needs unsafe code, which this project does not allow.
+    [SupportedOSPlatform("linux")]
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Open(byte[] path, int flags);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansMl.Core.Code;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Services.Code;
 
@@ -68,7 +69,7 @@ internal sealed partial class CodeWorkspace(
 
     private string CreateRoot()
     {
-        if (OperatingSystem.IsWindows())
+        if (!HostPlatform.HasLinuxFacilities)
             throw new PlatformNotSupportedException("Scripts and notebooks run only on Linux.");
 
         DeleteRecorded();

@@ -5,6 +5,7 @@ using OrleansMl.Core.Operations;
 using OrleansMl.Engines.Onnx;
 using OrleansMl.Engines.Onnx.Serving;
 using OrleansMl.Hosting.Operations;
+using OrleansMl.Platform;
 using OrleansMl.Services.Code;
 using OrleansMl.Storage;
 
@@ -25,6 +26,7 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         using var stop = new CancellationTokenSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Cancel);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Cancel);
+        using var requests = HostPlatform.Processes.ListenForStop(stop.Cancel);
 
         var scratch = Directory.CreateTempSubdirectory("oml-doctor-");
         try
@@ -61,7 +63,7 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
         var training = configuration.Silo.Roles.Contains(SiloRoles.Train)
             ? await CheckTrainingAsync(cancellationToken)
             : [];
-        return [.. await basics, .. training, .. CheckCodeNetwork()];
+        return [.. await basics, .. training, .. CheckCodeNetwork(), .. CheckSandbox()];
 
         Task<DoctorCheck> Check(string name, Func<CancellationToken, Task<string>> check) =>
             GuardAsync(
@@ -71,6 +73,11 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
                 cancellationToken
             );
     }
+
+    private static List<DoctorCheck> CheckSandbox() =>
+        HostPlatform.MissingSandbox is { } missing
+            ? [new DoctorCheck("sandbox", true, missing) { IsWarning = true }]
+            : [];
 
     /// <summary>Recommends a restricted network if the cluster has keys. Without keys, code is an administrator anyway.</summary>
     private List<DoctorCheck> CheckCodeNetwork()
@@ -172,6 +179,11 @@ internal sealed class NodeDoctor(SiloConfiguration configuration, string scratch
                     ? $"The check did not finish within {timeout.TotalSeconds:F0} s."
                     : "The check was interrupted."
             );
+        }
+        catch (InvalidDataException e) when (e.Message == NativeLibraries.MissingLightGbm)
+        {
+            // A limit of the platform, which the user cannot fix.
+            return new DoctorCheck(name, true, e.Message) { IsWarning = true };
         }
         catch (Exception e)
         {

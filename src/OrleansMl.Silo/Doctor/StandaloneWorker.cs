@@ -53,6 +53,8 @@ internal static class StandaloneWorker
         finally
         {
             process.Kill();
+            // Windows cannot delete the scratch folder while the worker has files open.
+            await process.Exited;
         }
     }
 }

@@ -28,9 +28,13 @@ internal static class FreePort
                     Listen(address, RandomNumberGenerator.GetInt32(Lowest, Highest + 1))
                 );
             }
-            catch (SocketException e) when (e.SocketErrorCode is SocketError.AddressAlreadyInUse)
+            catch (SocketException e)
+                when (e.SocketErrorCode
+                        is SocketError.AddressAlreadyInUse
+                            or SocketError.AccessDenied
+                )
             {
-                // The port is taken; try another.
+                // The port is taken, or reserved by Windows; try another.
             }
         }
         return Listen(address, 0);

@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Silo.Operations;
 
@@ -16,7 +18,8 @@ internal sealed class FreedMemory(TimeProvider time) : BackgroundService
     {
         // Other C libraries have no such function and no such arenas.
         if (
-            !NativeLibrary.TryLoad("libc.so.6", out var library)
+            !HostPlatform.HasLinuxFacilities
+            || !NativeLibrary.TryLoad("libc.so.6", out var library)
             || !NativeLibrary.TryGetExport(library, "malloc_trim", out _)
         )
             return;
@@ -25,6 +28,7 @@ internal sealed class FreedMemory(TimeProvider time) : BackgroundService
             _ = Trim(0);
     }
 
+    [SupportedOSPlatform("linux")]
     [DllImport("libc", EntryPoint = "malloc_trim")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Trim(nint keep);

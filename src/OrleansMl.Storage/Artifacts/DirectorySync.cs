@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -35,6 +36,7 @@ internal static partial class DirectorySync
             $"The directory '{path}' could not be flushed to the disk: {Marshal.GetLastPInvokeErrorMessage()}."
         );
 
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport(
         "libc",
         EntryPoint = "open",
@@ -44,10 +46,12 @@ internal static partial class DirectorySync
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Open(string path, int flags);
 
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Sync(int descriptor);
 
+    [UnsupportedOSPlatform("windows")]
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Close(int descriptor);

@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Artifacts;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Storage.Artifacts;
 
@@ -61,9 +62,22 @@ internal sealed class LocalArtifactLeases
 
     public void Move(ArtifactId id, string from, string to)
     {
+        // Windows cannot replace a file that is being read, so an intact copy stays, as does one that a concurrent writer commits first.
+        var keepsCopy =
+            !HostPlatform.HasLinuxFacilities
+            && (!File.Exists(to) || ArtifactFiles.IsIntact(id, to));
         lock (_lock)
         {
-            File.Move(from, to, overwrite: true);
+            if (keepsCopy && File.Exists(to))
+            {
+                File.SetLastWriteTimeUtc(to, File.GetLastWriteTimeUtc(from));
+                File.Delete(from);
+            }
+            else
+            {
+                File.Move(from, to, overwrite: true);
+            }
+
             _doomed.Remove(id);
             _verified.Add(id);
         }
@@ -95,8 +109,7 @@ internal sealed class LocalArtifactLeases
                 || File.GetLastWriteTimeUtc(path) >= storedBefore.UtcDateTime
             )
                 return false;
-            Remove(id, path);
-            return true;
+            return TryRemove(id, path);
         }
     }
 
@@ -118,7 +131,21 @@ internal sealed class LocalArtifactLeases
                 return;
             _held.Remove(id);
             if (_doomed.Remove(id))
-                Remove(id, path);
+                TryRemove(id, path);
+        }
+    }
+
+    // A file that is still in use stays listed, so the next collection deletes it.
+    private bool TryRemove(ArtifactId id, string path)
+    {
+        try
+        {
+            Remove(id, path);
+            return true;
+        }
+        catch (Exception e) when (ArtifactFiles.IsInUse(e))
+        {
+            return false;
         }
     }
 
@@ -131,7 +158,7 @@ internal sealed class LocalArtifactLeases
     private sealed class Lease(LocalArtifactLeases leases, ArtifactId id, string path)
         : IArtifactLease
     {
-        public Stream OpenRead() => File.OpenRead(Path);
+        public Stream OpenRead() => ArtifactFiles.OpenRead(Path);
 
         private int _released;
 

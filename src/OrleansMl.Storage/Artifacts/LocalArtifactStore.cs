@@ -87,8 +87,8 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         }
         catch
         {
-            File.Delete(path);
             await file.DisposeAsync();
+            File.Delete(path);
             throw;
         }
         finally
@@ -297,8 +297,8 @@ internal sealed partial class LocalArtifactStore : IArtifactStore, ILocalArtifac
         {
             try
             {
-                using (new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.None))
-                    File.Delete(path);
+                File.OpenHandle(path, share: FileShare.None).Dispose();
+                File.Delete(path);
                 LogSwept(path);
             }
             catch (IOException e)

@@ -39,7 +39,7 @@ internal sealed class StagedArtifact(
         if (_ended)
             return;
         _ended = true;
-        File.Delete(path);
         file.Dispose();
+        File.Delete(path);
     }
 }

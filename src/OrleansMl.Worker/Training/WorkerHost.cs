@@ -1,8 +1,8 @@
-using System.Net.Sockets;
 using OrleansMl.Contracts;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Training;
 using OrleansMl.Core.Training.Workers;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Worker.Training;
 
@@ -35,16 +35,16 @@ internal sealed class WorkerHost(
     /// <summary>Runs one job. Returns the exit code, or null if the silo may have another job.</summary>
     private int? RunJob(string socketPath)
     {
-        using var socket = new Socket(
-            AddressFamily.Unix,
-            SocketType.Stream,
-            ProtocolType.Unspecified
+        // Pipes have no read timeout.
+        using var handshake = time.CreateTimer(
+            _ => End(WorkerProtocol.ExitOrphaned),
+            null,
+            HandshakeTimeout,
+            Timeout.InfiniteTimeSpan
         );
-        socket.ReceiveTimeout = (int)HandshakeTimeout.TotalMilliseconds;
         try
         {
-            socket.Connect(new UnixDomainSocketEndPoint(socketPath));
-            using var channel = new WorkerChannel(new NetworkStream(socket));
+            using var channel = new WorkerChannel(HostPlatform.Transport.Connect(socketPath));
             channel.Send(
                 new WorkerHello
                 {
@@ -58,9 +58,10 @@ internal sealed class WorkerHost(
                 return Refuse(
                     $"this worker uses protocol version {WorkerProtocol.Version}, but its silo uses version {hello.Version}; install both from the same release"
                 );
+            handshake.Change(HandshakeTimeout, Timeout.InfiniteTimeSpan);
             if (channel.Receive() is not StartTraining start)
                 return Refuse("expected a job after the silo's hello");
-            socket.ReceiveTimeout = 0;
+            handshake.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             using var observer = new WorkerObserver(channel);
             using var answers = new SiloReplies(observer);
             Watch(channel, observer, answers, hello);
@@ -72,12 +73,16 @@ internal sealed class WorkerHost(
         {
             return Refuse(e.Message);
         }
-        catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException)
+        catch (Exception e) when (IsDisconnect(e))
         {
             System.Console.Error.WriteLine($"Lost the connection to the silo: {e.Message}");
             return WorkerProtocol.ExitOrphaned;
         }
     }
+
+    // Closing a Windows pipe cancels its pending reads and writes.
+    private static bool IsDisconnect(Exception error) =>
+        error is IOException or ObjectDisposedException or OperationCanceledException;
 
     private static int Refuse(string reason)
     {
@@ -190,7 +195,7 @@ internal sealed class WorkerHost(
         {
             End(WorkerProtocol.ExitProtocol);
         }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        catch (Exception e) when (IsDisconnect(e))
         {
             End(WorkerProtocol.ExitOrphaned);
         }
@@ -240,7 +245,7 @@ internal sealed class WorkerHost(
                 );
             } while (!WaitForFinish(interval));
         }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        catch (Exception e) when (IsDisconnect(e))
         {
             End(WorkerProtocol.ExitOrphaned);
         }

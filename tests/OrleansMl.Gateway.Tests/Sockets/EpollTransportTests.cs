@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
@@ -10,6 +11,7 @@ using OrleansMl.Sockets;
 
 namespace OrleansMl.Gateway.Tests.Sockets;
 
+[SupportedOSPlatform("linux")]
 public sealed class EpollTransportTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -128,6 +128,15 @@ public sealed class CertificateSource
                 : X509Certificate2.CreateFromEncryptedPem(pem, keyPem, _password);
             all.ImportFromPem(pem);
             all.RemoveAt(0);
+            if (OperatingSystem.IsWindows())
+            {
+                // Schannel cannot use the ephemeral key of a certificate that was read from PEM.
+                using var ephemeral = leaf;
+                leaf = X509CertificateLoader.LoadPkcs12(
+                    ephemeral.Export(X509ContentType.Pkcs12),
+                    null
+                );
+            }
         }
         return SslStreamCertificateContext.Create(leaf, all, offline: true);
     }

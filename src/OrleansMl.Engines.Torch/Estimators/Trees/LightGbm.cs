@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Engines.Torch.Estimators.Trees;
 
@@ -20,10 +21,18 @@ internal static unsafe partial class LightGbm
     /// <summary>Says what to install where the library doesn't load.</summary>
     public static void Require()
     {
-        if (!NativeLibrary.TryLoad(Library, typeof(LightGbm).Assembly, null, out _))
-            throw new InvalidOperationException(
-                "Boosted trees require the OpenMP runtime: install the package libgomp1 on each training machine."
-            );
+        if (NativeLibrary.TryLoad(Library, typeof(LightGbm).Assembly, null, out _))
+            return;
+
+        // Invalid input is not retried.
+        if (NativeLibraries.Find($"{Library}.*") is null)
+            throw new InvalidInputException(NativeLibraries.MissingLightGbm);
+
+        throw new InvalidOperationException(
+            OperatingSystem.IsWindows()
+                ? "Boosted trees require the OpenMP runtime: install the Microsoft Visual C++ Redistributable (x64)."
+                : "Boosted trees require the OpenMP runtime: install the package libgomp1 on each training machine."
+        );
     }
 
     /// <summary>Throws the library's last error if a call failed.</summary>

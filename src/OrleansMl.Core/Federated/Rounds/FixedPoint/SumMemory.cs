@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
+using OrleansMl.Platform;
 
 namespace OrleansMl.Core.Federated.Rounds.FixedPoint;
 
@@ -23,7 +25,7 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
         var bytes = checked(Math.Max(1, elements) * sizeof(long));
         var memory = new SumMemory();
         memory.SetHandle(Marshal.AllocHGlobal((nint)bytes));
-        if (OperatingSystem.IsLinux() && bytes >= LargeBytes)
+        if (HostPlatform.HasLinuxFacilities && bytes >= LargeBytes)
             AskForLargePages(memory.handle, bytes);
         return memory;
     }
@@ -48,6 +50,7 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
     /// The first touch of each page costs about as much as summing a few updates into it; with pages of 2 MiB there are 512 times
     /// fewer. Advice: where the system doesn't take it, all works as before.
     /// </summary>
+    [SupportedOSPlatform("linux")]
     private static void AskForLargePages(nint address, long bytes)
     {
         const int HugePage = 14;
@@ -57,6 +60,7 @@ internal sealed class SumMemory : SafeHandleZeroOrMinusOneIsInvalid
         _ = MemoryAdvice((nint)begin, (nint)(end - begin), HugePage);
     }
 
+    [SupportedOSPlatform("linux")]
     [DllImport("libc", EntryPoint = "madvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int MemoryAdvice(nint address, nint length, int advice);
