@@ -35,7 +35,7 @@ public static class ConsoleEndpoints
     /// Adds the pages. They declare who may see them as the API's routes do, and the gateway's middleware, which must be there
     /// already, holds them to it.
     /// </summary>
-    public static void MapOrleansMlConsole(this IEndpointRouteBuilder routes)
+    public static void MapConsolePages(this IEndpointRouteBuilder routes)
     {
         ArgumentNullException.ThrowIfNull(routes);
         routes.ServiceProvider.GetRequiredService<DeferredRoutes>().Add(IsForConsole, MapPages);

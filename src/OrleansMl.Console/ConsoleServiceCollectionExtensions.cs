@@ -31,7 +31,7 @@ namespace OrleansMl.Console;
 public static class ConsoleServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds what <see cref="ConsoleEndpoints.MapOrleansMlConsole"/> needs beside the gateway's services and Core's ports
+    /// Adds what <see cref="ConsoleEndpoints.MapConsolePages"/> needs beside the gateway's services and Core's ports
     /// <c>IClusterKeys</c>, <c>IModelResidency</c> and <c>IDeviceRegistry</c>.
     /// </summary>
     public static IServiceCollection AddOrleansMlConsole(
@@ -68,8 +68,6 @@ public static class ConsoleServiceCollectionExtensions
         services.AddSingleton<Schedules.ScheduleReader>();
         services.AddSingleton<Projects.QuotaReader>();
         services.AddSingleton<Problems.ClusterProblems>();
-        // Otherwise SignalR compiles about 90 expression trees at startup, for return types that Blazor's hub does not use.
-        AppContext.SetSwitch("Microsoft.AspNetCore.SignalR.Hub.IsCustomAwaitableSupported", false);
         services.AddRazorComponents().AddInteractiveServerComponents();
         DeferKeyRing(services);
         services

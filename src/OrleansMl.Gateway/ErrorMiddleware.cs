@@ -140,7 +140,7 @@ internal sealed partial class ErrorMiddleware(
         {
             404 => (
                 ErrorCodes.RouteNotFound,
-                $"No route matches {request.Method} {request.Path}. See /docs for the list of routes."
+                $"No route matches {request.Method} {request.Path}. See {request.PathBase}/docs for the list of routes."
             ),
             405 => (
                 ErrorCodes.MethodNotAllowed,

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -106,7 +107,6 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<RunSubmission>();
         services.AddSingleton<RunEvents>();
         services.AddStorageMaintenance().AddSingleton<StorageUsageReader>();
-        services.AddCors();
         services.AddSingleton<ServingMetrics>();
         services.AddSingleton<InferenceService>();
         services.AddSingleton<PredictionStream>();
@@ -116,14 +116,26 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton<ServerHealth>();
         services.AddSingleton<ServingDescription>();
         services.AddSingleton<ModelRepository>();
-        services.AddSingleton<DeferredRoutes>();
-        GrpcEndpoints.Add(services);
         FederatedEndpoints.Add(services);
         services.AddSingleton<PipelineSaving>();
         services.TryAddSingleton<ScoringSubmission>();
         services.AddSingleton<EventReading>();
         services.AddSingleton<IPredictionJson, PredictionJson>();
         services.AddHostedService<SpoolSweep>();
+        return services;
+    }
+
+    /// <summary>Adds the ASP.NET Core services of the gateway's routes. They change CORS, gRPC, JSON and OpenAPI for the whole container.</summary>
+    public static IServiceCollection AddGatewayHttp(this IServiceCollection services)
+    {
+        services.AddCors();
+        services.AddSingleton<DeferredRoutes>();
+        services.AddSingleton<IStartupFilter>(provider =>
+            provider.GetRequiredService<DeviceRecognition>()
+        );
+        services.AddSingleton<IStartupFilter, DeviceOrigins>();
+        GrpcEndpoints.Add(services);
+
         // Routes write ContractsJson themselves; the description is read off these options.
         services.ConfigureHttpJsonOptions(http =>
         {

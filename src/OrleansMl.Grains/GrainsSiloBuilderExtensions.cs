@@ -70,6 +70,9 @@ namespace OrleansMl.Grains;
 /// <summary>Registers the grains on a silo.</summary>
 public static class GrainsSiloBuilderExtensions
 {
+    /// <summary>The service key of OrleansMl's configuration in a silo whose root configuration belongs to an application.</summary>
+    public const string ConfigurationKey = "OrleansMl";
+
     /// <summary>
     /// Adds the grains' options (bound to configuration and validated at startup), placement filters, call filter and
     /// <see cref="ILocalPredictor"/>.
@@ -283,11 +286,16 @@ public static class GrainsSiloBuilderExtensions
         services.AddSingleton<IValidateOptions<T>>(new OptionsCheck<T>($"{section}:"));
         services
             .AddOptions<T>()
-            .Configure<IConfiguration>(
-                (options, configuration) =>
-                    BindEarlierNames(options, configuration.GetSection(section))
+            .Configure<IServiceProvider>(
+                (options, provider) =>
+                {
+                    var root =
+                        provider.GetKeyedService<IConfiguration>(ConfigurationKey)
+                        ?? provider.GetRequiredService<IConfiguration>();
+                    BindEarlierNames(options, root.GetSection(section));
+                    root.GetSection(section).Bind(options);
+                }
             )
-            .BindConfiguration(section)
             .ValidateOnStart();
     }
 

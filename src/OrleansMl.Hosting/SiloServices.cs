@@ -62,13 +62,13 @@ internal static class SiloServices
     public static void AddSiloServices(
         this IServiceCollection services,
         SiloConfiguration configuration,
-        DataDirectory data
+        string dataPath
     )
     {
         services.AddSingleton<IRoundEvaluator, OnnxRoundEvaluator>();
-        services.AddWorkerSupervision(configuration, data);
-        services.AddOrleansMlCode(configuration, data);
-        services.AddHistorySampling(configuration.Silo.Name, data.Path);
+        services.AddWorkerSupervision(configuration, dataPath);
+        services.AddOrleansMlCode(configuration, dataPath);
+        services.AddHistorySampling(configuration.Silo.Name, dataPath);
         services.AddOrleansMlEvents();
         services.AddOrleansMlDeletion();
         services.AddOrleansMlConnectors();

@@ -1,14 +1,9 @@
-using Microsoft.Extensions.Options;
 using Orleans.Dashboard;
-using OrleansMl.Console;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Operations;
-using OrleansMl.Gateway;
 using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Grains;
 using OrleansMl.Hosting;
-using OrleansMl.Hosting.Artifacts;
 using OrleansMl.Hosting.Operations;
 using OrleansMl.Hosting.Security;
 using OrleansMl.Silo.Operations;
@@ -20,10 +15,6 @@ namespace OrleansMl.Silo;
 /// <summary>Wires a silo process.</summary>
 internal static class SiloHost
 {
-    // A silo that marks itself alive so many times less often than it should is no member any more.
-    private const int MissedMarks = 3;
-    private const double LeastMarksSeconds = 15;
-
     // Beyond the hand-over: grains are deactivated and written, connections closed.
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(45);
 
@@ -58,8 +49,10 @@ internal static class SiloHost
             );
         builder.UseInferenceTransport();
         builder.AddObservability(configuration);
+        // Otherwise SignalR compiles about 90 expression trees at startup, for return types that Blazor's hub does not use.
+        AppContext.SetSwitch("Microsoft.AspNetCore.SignalR.Hub.IsCustomAwaitableSupported", false);
+
         var services = builder.Services;
-        services.AddRouting();
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(identity);
         services.Configure<HostOptions>(host =>
@@ -78,14 +71,8 @@ internal static class SiloHost
             silo.UseGrainCallGuard(configuration);
         });
         // After the silo: these start when it is up and stop before it leaves.
-        services.AddSiloHealth();
-        if (configuration.Storage.Database.Provider == DatabaseProvider.PostgreSql)
-            services.AddHostedService<MembershipHeartbeat>();
-        services.AddSiloServices(configuration, data);
-        if (HasConsole(configuration))
-            services.AddOrleansMlConsole(options =>
-                configuration.Fill(ConsoleOptions.Section, options)
-            );
+        services.AddSiloServices(configuration, data.Path);
+        services.AddSiloRoutes(configuration, configuration.HasConsole);
         adjust?.Invoke(builder);
         var app = builder.Build();
         MapEndpoints(app, configuration);
@@ -95,41 +82,18 @@ internal static class SiloHost
     /// <summary>Brings the database up to date, and forgets silos that it only names because it is a copy.</summary>
     public static async Task PrepareDatabaseAsync(
         WebApplication app,
-        SiloConfiguration configuration,
         CancellationToken cancellationToken
     )
     {
         await app.Services.GetRequiredService<IDatabaseMigrator>().MigrateAsync(cancellationToken);
         await app
-            .Services.GetRequiredService<IFormerMembers>()
-            .ForgetAsync(
-                app.Services.GetRequiredService<
-                    IOptions<Orleans.Configuration.ClusterOptions>
-                >().Value.ClusterId,
-                TimeSpan.FromSeconds(
-                    Math.Max(
-                        LeastMarksSeconds,
-                        configuration.Membership.AliveMarkSeconds * MissedMarks
-                    )
-                ),
-                cancellationToken
-            );
+            .Services.GetRequiredService<DatabaseMembership>()
+            .RemoveStaleSilosAsync(cancellationToken);
     }
-
-    private static bool HasConsole(SiloConfiguration configuration) =>
-        configuration.Silo.Roles.Contains(SiloRoles.Gateway)
-        && configuration.Fill(ConsoleOptions.Section, new ConsoleOptions()).Enabled;
 
     private static void MapEndpoints(WebApplication app, SiloConfiguration configuration)
     {
-        if (configuration.Silo.Roles.Contains(SiloRoles.Gateway))
-            app.MapOrleansMlGateway();
-        else
-            app.UseOrleansMlTrust();
-        if (HasConsole(configuration))
-            app.MapOrleansMlConsole();
-        app.MapArtifactPeers();
-        app.MapSiloHealth();
+        app.MapSiloRoutes(configuration, configuration.HasConsole);
         if (configuration.Telemetry.Prometheus)
             app.MapPrometheusScrapingEndpoint("/metrics")
                 .Needs(Permission.Read, ModelScope.All)

@@ -80,11 +80,7 @@ internal static partial class SiloProgram
         var logger = app.Services.GetRequiredService<ILogger<SiloIdentity>>();
         try
         {
-            await SiloHost.PrepareDatabaseAsync(
-                app,
-                configuration,
-                app.Lifetime.ApplicationStopping
-            );
+            await SiloHost.PrepareDatabaseAsync(app, app.Lifetime.ApplicationStopping);
             await app.StartAsync(CancellationToken.None);
         }
         catch (Exception e) when (e is not OptionsValidationException)

@@ -167,7 +167,8 @@ public sealed class StorageDiagnostics(StorageOptions options, TimeProvider time
             return new PostgreSqlDatabase(
                 settings.ConnectionString,
                 TimeSpan.FromSeconds(settings.IdleTransactionSeconds),
-                retry
+                retry,
+                settings.Schema
             );
 
         // A read-write connection would checkpoint an existing write-ahead log, and a read-only one would leave a new log behind.

@@ -246,7 +246,8 @@ public static class StorageServiceCollectionExtensions
             : new PostgreSqlDatabase(
                 options.ConnectionString,
                 TimeSpan.FromSeconds(options.IdleTransactionSeconds),
-                retry
+                retry,
+                options.Schema
             );
     }
 

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -31,10 +30,6 @@ internal static class FederatedEndpoints
             provider.GetRequiredService<DeviceSelector>()
         );
         services.AddSingleton<DeviceRecognition>();
-        services.AddSingleton<IStartupFilter>(provider =>
-            provider.GetRequiredService<DeviceRecognition>()
-        );
-        services.AddSingleton<IStartupFilter, DeviceOrigins>();
         services.AddSingleton<BarredDevices>();
         services.AddSingleton<DeviceAccess>();
         services.AddSingleton<DeviceRegistrar>();

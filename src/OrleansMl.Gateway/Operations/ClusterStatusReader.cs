@@ -118,7 +118,7 @@ internal sealed class ClusterStatusReader(
                 .OrderBy(member => member.Name, StringComparer.Ordinal)
                 .Select(member => new GatewayEndpoint
                 {
-                    Silo = member.Name,
+                    Silo = member.Metadata.GetValueOrDefault(SiloMetadataKeys.Name, member.Name),
                     Url = member.Metadata[SiloMetadataKeys.GatewayUrl],
                     GrpcUrl = member.Metadata.GetValueOrDefault(SiloMetadataKeys.GrpcUrl),
                 }),
@@ -189,7 +189,7 @@ internal sealed class ClusterStatusReader(
         var facts = metadata.GetSiloMetadata(member.SiloAddress).Metadata;
         return new SiloSnapshot
         {
-            Name = member.Name,
+            Name = facts.GetValueOrDefault(SiloMetadataKeys.Name, member.Name),
             Address = member.SiloAddress.ToParsableString(),
             Status = status,
             Roles = List(SiloMetadataKeys.Roles),

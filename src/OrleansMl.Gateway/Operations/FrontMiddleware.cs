@@ -20,7 +20,12 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
     {
         var request = context.Request;
         if (request.Headers.TryGetValue(PrefixHeader, out var prefix))
-            request.PathBase = ProxyPath.Read(prefix.ToString());
+        {
+            // In an application, the base already has the mapped prefix, and its middleware may have applied the header.
+            var proxy = ProxyPath.Read(prefix.ToString());
+            if (!request.PathBase.StartsWithSegments(proxy, StringComparison.Ordinal))
+                request.PathBase = proxy + request.PathBase;
+        }
         if (_base.HasValue)
         {
             // Whether the proxy takes it off or not.
@@ -30,7 +35,7 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
         }
         MlflowDialect.NormalizePath(request);
         if (request.PathBase.HasValue)
-            context.Response.OnStarting(LeadBelow, context);
+            context.Response.OnStarting(LeadBelow, (context.Response, request.PathBase));
         if (request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true)
             ForgetFormType(request);
         return next(context);
@@ -39,17 +44,17 @@ internal sealed class FrontMiddleware(RequestDelegate next, IOptions<GatewayOpti
     // Routes name their own paths alone.
     private static Task LeadBelow(object state)
     {
-        var context = (HttpContext)state;
-        var headers = context.Response.Headers;
+        var (response, pathBase) = ((HttpResponse, PathString))state;
+        var headers = response.Headers;
         var target = headers.Location.ToString();
         if (
             target.StartsWith('/')
             && !new PathString(target.Split('?', '#')[0]).StartsWithSegments(
-                context.Request.PathBase,
+                pathBase,
                 StringComparison.Ordinal
             )
         )
-            headers.Location = context.Request.PathBase + target;
+            headers.Location = pathBase + target;
         return Task.CompletedTask;
     }
 

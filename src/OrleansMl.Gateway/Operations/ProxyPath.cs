@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace OrleansMl.Gateway.Operations;
 
 /// <summary>A path below which a proxy serves the gateway: <c>/team/ml</c>.</summary>
-internal static class ProxyPath
+public static class ProxyPath
 {
     private const int MaxLength = 200;
 

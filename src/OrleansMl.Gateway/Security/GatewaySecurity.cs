@@ -27,7 +27,7 @@ public static class GatewaySecurity
         }
     }
 
-    private static bool IsLoopback(string url)
+    public static bool IsLoopback(string url)
     {
         // '+' and '*' mean every address and are no host names that Uri reads.
         var readable = url.Replace("://+", "://0.0.0.0", StringComparison.Ordinal)

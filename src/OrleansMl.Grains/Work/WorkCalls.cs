@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Work;
+using OrleansMl.Services.Operations;
 using OrleansMl.Services.Work;
 
 namespace OrleansMl.Grains.Work;
@@ -29,7 +30,7 @@ internal sealed class WorkCalls(IGrainFactory grains) : IWorkCalls
         Item(work).RepairAsync(cancellationToken);
 
     private IWorkItem Item(WorkKey work) =>
-        grains.GetGrain<IWorkItem>(GrainId.Create(work.Type, work.Id));
+        grains.GetGrain<IWorkItem>(grains.CreateGrainId(work.Type, work.Id));
 
     private ISiloWorkGrain Silo(SlotLease lease) => grains.GetGrain<ISiloWorkGrain>(lease.Silo);
 }

@@ -47,7 +47,7 @@ internal abstract partial class WorkItemGrain<TState, TSnapshot> : Grain, IWorkI
 
     protected string Owner => $"{_names.OwnerPrefix}/{Id}";
 
-    protected WorkKey Key => new(this.GetGrainId().Type.ToString()!, Id);
+    protected WorkKey Key => new(GrainTypeNames.WithoutPrefix(this.GetGrainId().Type), Id);
 
     protected TState State => _committed ?? _state.Current;
 

@@ -22,11 +22,12 @@ internal static class CodeServiceCollectionExtensions
     public static IServiceCollection AddOrleansMlCode(
         this IServiceCollection services,
         SiloConfiguration configuration,
-        DataDirectory data
+        string dataPath
     )
     {
         services.AddSingleton(configuration.Code);
-        services.AddSingleton(Describe(configuration, data));
+        // In an application, the address is known only once the host is built.
+        services.AddSingleton(_ => Describe(configuration, dataPath));
         services.AddSingleton<CodeAccess>();
         services.AddSingleton<CodeEnvironments>();
         services.AddSingleton<CodeWorkspace>();
@@ -66,7 +67,7 @@ internal static class CodeServiceCollectionExtensions
             }
         );
 
-    private static CodeSilo Describe(SiloConfiguration configuration, DataDirectory data)
+    private static CodeSilo Describe(SiloConfiguration configuration, string dataPath)
     {
         var (silo, artifacts) = (configuration.Silo, configuration.Storage.Artifacts);
         var grainCalls = configuration
@@ -74,7 +75,7 @@ internal static class CodeServiceCollectionExtensions
             .GrainCalls;
         string?[] privatePaths =
         [
-            data.Path,
+            dataPath,
             artifacts.Path,
             artifacts.CachePath,
             configuration.Gateway.SpoolDirectory,
@@ -90,7 +91,7 @@ internal static class CodeServiceCollectionExtensions
             TrustsClients =
                 !configuration.Security.IsConfigured()
                 && SiloGrainCalls.Decide(grainCalls, configuration) is not GrainCallCheck.Check,
-            DataDirectory = data.Path,
+            DataDirectory = dataPath,
             PrivatePaths =
             [
                 .. privatePaths

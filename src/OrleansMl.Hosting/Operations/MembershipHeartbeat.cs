@@ -1,3 +1,5 @@
+using OrleansMl.Storage.Operations;
+
 namespace OrleansMl.Hosting.Operations;
 
 /// <summary>
@@ -15,6 +17,9 @@ internal sealed partial class MembershipHeartbeat(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        if (configuration.Storage.Database.Provider != DatabaseProvider.PostgreSql)
+            return;
+
         using var timer = new PeriodicTimer(
             TimeSpan.FromSeconds(configuration.Membership.AliveMarkSeconds),
             time

@@ -11,11 +11,12 @@ internal static class PublishedMetadata
 
     /// <summary>The metadata by <see cref="SiloMetadataKeys"/>.</summary>
     public static Dictionary<string, string> Create(
-        SiloOptions options,
-        string url,
+        SiloConfiguration configuration,
+        string? url,
         string? grpcUrl
     )
     {
+        var options = configuration.Silo;
         var metadata = new Dictionary<string, string>
         {
             [SiloMetadataKeys.Name] = options.Name,
@@ -28,9 +29,13 @@ internal static class PublishedMetadata
             [SiloMetadataKeys.Memory] = MemoryShares
                 .Of(options)
                 .Total.ToString(CultureInfo.InvariantCulture),
-            [SiloMetadataKeys.HttpUrl] = url,
         };
-        if (options.Roles.Contains(SiloRoles.Gateway))
+        if (configuration.RunsCode)
+            metadata[SiloMetadataKeys.RunsCode] = "true";
+
+        if (url is not null)
+            metadata[SiloMetadataKeys.HttpUrl] = url;
+        if (url is not null && options.Roles.Contains(SiloRoles.Gateway))
         {
             metadata[SiloMetadataKeys.GatewayUrl] = url;
             // With TLS one port takes both.

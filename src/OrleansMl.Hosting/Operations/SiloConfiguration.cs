@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansMl.Console;
 using OrleansMl.Core.Code;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Operations;
@@ -56,6 +57,10 @@ internal sealed class SiloConfiguration
 
     /// <summary>Whether the silo runs scripts and notebooks.</summary>
     public bool RunsCode => Code.Enabled ?? (IsLocalOnly && HostPlatform.HasLinuxFacilities);
+
+    public bool HasConsole =>
+        Silo.Roles.Contains(SiloRoles.Gateway)
+        && Fill(ConsoleOptions.Section, new ConsoleOptions()).Enabled;
 
     /// <summary>The whole, for sections that others read.</summary>
     public required IConfiguration Root { get; init; }

@@ -159,7 +159,7 @@ internal sealed partial class SlotHeartbeat(
 
     [LoggerMessage(
         LogLevel.Warning,
-        "This silo can serve models but cannot train: install the package orleansml-training, or remove train from Silo:Roles"
+        "This silo can serve models but cannot train: install the package orleansml-training (in a .NET app, OrleansMl.Training), or remove train from Silo:Roles"
     )]
     private partial void LogLacking();
 

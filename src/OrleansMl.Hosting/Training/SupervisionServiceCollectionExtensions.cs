@@ -26,7 +26,7 @@ internal static class SupervisionServiceCollectionExtensions
     public static IServiceCollection AddWorkerSupervision(
         this IServiceCollection services,
         SiloConfiguration configuration,
-        DataDirectory data
+        string dataPath
     )
     {
         var silo = configuration.Silo;
@@ -43,12 +43,12 @@ internal static class SupervisionServiceCollectionExtensions
         services.AddHostedService(provider => provider.GetRequiredService<DeviceMonitor>());
         services.AddSingleton<ITrainingRuns, ClusterTrainingRuns>();
         services.AddSingleton<ITrainedModelCheck, GoldenModelCheck>();
-        services.AddSingleton(_ => new WorkerDirectories(data.Path));
+        services.AddSingleton(_ => new WorkerDirectories(dataPath));
         services.AddSingleton(provider => new EmbeddingFolder(
             provider.GetRequiredService<WorkerDirectories>().Embeddings
         ));
         services.AddSingleton(provider => new SiloDisks(
-            PlacesOf(configuration, provider.GetRequiredService<WorkerDirectories>(), data),
+            PlacesOf(configuration, provider.GetRequiredService<WorkerDirectories>(), dataPath),
             silo.MinFreeBytes,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<SiloDisks>>()
@@ -128,13 +128,13 @@ internal static class SupervisionServiceCollectionExtensions
     private static DiskPlace[] PlacesOf(
         SiloConfiguration configuration,
         WorkerDirectories directories,
-        DataDirectory data
+        string dataPath
     )
     {
         var artifacts = configuration.Storage.Artifacts;
         return
         [
-            new("data", data.Path),
+            new("data", dataPath),
             new("scratch", directories.Scratch),
             new(
                 "artifacts",

@@ -61,6 +61,8 @@ internal sealed partial class WorkerLauncher(
         {
             if (
                 name.StartsWith("OML_", StringComparison.OrdinalIgnoreCase)
+                || name.StartsWith("OrleansMl_", StringComparison.OrdinalIgnoreCase)
+                || name.StartsWith("ConnectionStrings_", StringComparison.OrdinalIgnoreCase)
                 || name.StartsWith("AWS_", StringComparison.OrdinalIgnoreCase)
                 || name.StartsWith("OTEL_", StringComparison.OrdinalIgnoreCase)
             )
@@ -68,6 +70,9 @@ internal sealed partial class WorkerLauncher(
         }
         if (!HostPlatform.HasLinuxFacilities)
             environment[HostPlatform.PortableVariable] = "1";
+
+        // 'dotnet watch' and debuggers attach to an application through this variable.
+        environment.Remove("DOTNET_STARTUP_HOOKS");
 
         var count = threads.ToString(CultureInfo.InvariantCulture);
         environment["OMP_NUM_THREADS"] = count;

@@ -6,6 +6,9 @@ namespace OrleansMl.Services.Datasets;
 /// <summary>Versions of data sets that grow by themselves: the newest has the rows of all before it.</summary>
 internal static class OutgrownVersions
 {
+    /// <summary>Marks a deletion that bypasses the trash.</summary>
+    public const string PruningHeader = "oml.pruning";
+
     // Deleting is many small writes; what is left goes the next time.
     private const int DeletionsAtOnce = 10;
 
@@ -37,6 +40,7 @@ internal static class OutgrownVersions
                 continue;
             try
             {
+                RequestContext.Set(PruningHeader, true);
                 await dataset.DeleteAsync(version, cancellationToken);
             }
             catch (Exception error) when (error is ConflictException or NotFoundException)

@@ -6,6 +6,8 @@ using OrleansMl.Contracts.Features;
 using OrleansMl.Contracts.Labeling;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
+using OrleansMl.Services.Datasets;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Deletion;
 
@@ -18,7 +20,7 @@ internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomin
     public Task Invoke(IIncomingGrainCallContext context) =>
         context.Grain is IDatasetGrain or IFeatureViewGrain or ILabelingGrain
         && context.MethodName == nameof(IDatasetGrain.DeleteAsync)
-        && IsFromClient(context)
+        && (IsFromClient(context) || IsFromApplication(context))
             ? DeleteAsync(context)
             : context.Invoke();
 
@@ -30,6 +32,11 @@ internal sealed class ClientDeletionFilter(IServiceProvider services) : IIncomin
             && source.IsClient()
             && !$"{source.Key}".StartsWith("hosted-", StringComparison.Ordinal)
         );
+
+    // An application's code calls from inside the silo, as pruning does.
+    private static bool IsFromApplication(IIncomingGrainCallContext context) =>
+        GrainTypeNames.HasPrefix(context.TargetId.Type)
+        && RequestContext.Get(OutgrownVersions.PruningHeader) is null;
 
     private async Task DeleteAsync(IIncomingGrainCallContext context)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Orleans.Core.Internal;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Services.Operations;
 
 namespace OrleansMl.Services.Erasure;
 
@@ -89,7 +90,7 @@ internal sealed class StateErasure(IDatabaseSearch database, IGrainFactory grain
     {
         await database.ReplaceStateAsync(state, json, cancellationToken);
         await grains
-            .GetGrain(GrainId.Create(state.Type, state.Key))
+            .GetGrain(grains.CreateGrainId(state.Type, state.Key))
             .AsReference<IGrainManagementExtension>()
             .DeactivateOnIdle(CancellationToken.None);
     }

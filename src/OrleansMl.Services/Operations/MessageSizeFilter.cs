@@ -18,12 +18,16 @@ internal sealed class MessageSizeFilter : IOutgoingGrainCallFilter
         var count = context.Request.GetArgumentCount();
         for (var i = 0; i < count; i++)
             bytes += SizeOf(context.Request.GetArgument(i));
-        return bytes <= MaxBytes
+        return bytes <= MaxBytes || !IsOurs(context.Request.GetInterfaceType())
             ? context.Invoke()
             : throw new InvalidInputException(
                 $"The call {context.InterfaceName}.{context.MethodName} to {context.TargetId} is too large: expected arguments of at most {MaxBytes} bytes, got {bytes} bytes. Send fewer rows at a time, or upload large content to the artifact store and pass the artifact's id."
             );
     }
+
+    // The limit does not apply to the grains of an application that hosts OrleansMl.
+    private static bool IsOurs(Type grain) =>
+        grain.Namespace?.StartsWith("OrleansMl.", StringComparison.Ordinal) is true;
 
     private static long SizeOf(object? argument) =>
         argument switch

@@ -54,7 +54,7 @@ public sealed class ScreeningWork(
             .GetAsync(cancellationToken);
         if (pool.Slots.Count == 0)
             throw new ConflictException(
-                "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training on at least one silo."
+                "Screening trains models, but no silo in the cluster has a training slot. Install the package orleansml-training (in a .NET app, OrleansMl.Training) on at least one silo."
             );
         return InputsOf(job);
     }

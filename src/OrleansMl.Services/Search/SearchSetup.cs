@@ -48,7 +48,7 @@ public sealed class SearchSetup(
         var slots = pool.Slots.Count;
         if (slots == 0)
             throw new InvalidInputException(
-                "No silo in the cluster has a training slot. Install the package orleansml-training on at least one silo, and try again."
+                "No silo in the cluster has a training slot. Install the package orleansml-training (in a .NET app, OrleansMl.Training) on at least one silo, and try again."
             );
         var source = await FindDataAsync(
             // There may be a newer version since it was submitted.

@@ -25,7 +25,7 @@ internal sealed class SiloProofFilter(ClusterKeyRing keys) : IOutgoingGrainCallF
         await context.Invoke();
     }
 
-    private static async Task WithoutAsync(IOutgoingGrainCallContext context)
+    public static async Task WithoutAsync(IOutgoingGrainCallContext context)
     {
         RequestContext.Remove(GrainCallHeaders.Proof);
         await context.Invoke();

@@ -37,6 +37,7 @@ namespace OrleansMl.Services.Training;
 /// <param name="projects">Determines which resources a run may use.</param>
 /// <param name="storage">Enforces the storage quota.</param>
 /// <param name="events">The event log for online training, or null if there is none.</param>
+/// <param name="availability">Present in an application's silo, which may be built without the worker.</param>
 public sealed class RunSubmission(
     IGrainFactory grains,
     Derivations derivations,
@@ -47,7 +48,8 @@ public sealed class RunSubmission(
     DataResolver resolver,
     IProjects projects,
     ProjectStorage storage,
-    IEventLog? events = null
+    IEventLog? events = null,
+    ITrainingAvailability? availability = null
 )
 {
     /// <summary>Submits a run. Repeating the call with the same id and configuration returns the same run.</summary>
@@ -244,6 +246,7 @@ public sealed class RunSubmission(
         if (pool.Slots.Count > 0)
             return [];
 
+        availability?.Require();
         return
         [
             "No silo in the cluster can train, so the run stays queued. Install the package orleansml-training on a silo that should train.",

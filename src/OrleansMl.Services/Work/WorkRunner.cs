@@ -109,7 +109,7 @@ internal sealed partial class WorkRunner(
         running.LeaseId = leaseId;
         try
         {
-            var item = grains.GetGrain<IWorkItem>(GrainId.Create(work.Type, work.Id));
+            var item = grains.GetGrain<IWorkItem>(grains.CreateGrainId(work.Type, work.Id));
             if (await item.BeginAsync(slots, leaseId, cancellationToken) is not { } start)
             {
                 End(work, running);

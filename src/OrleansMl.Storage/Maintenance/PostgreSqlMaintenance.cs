@@ -26,7 +26,12 @@ internal sealed class PostgreSqlMaintenance(Database database) : IDatabaseMainte
             "compact the database",
             async (connection, token) =>
             {
-                await using var command = connection.CreateCommand("VACUUM");
+                // Other schemas may belong to an application that shares the database.
+                var tables = await connection.ScalarAsync(
+                    "SELECT string_agg(quote_ident(tablename), ', ') FROM pg_tables WHERE schemaname = current_schema()",
+                    token
+                );
+                await using var command = connection.CreateCommand($"VACUUM {tables}");
                 command.CommandTimeout = 0;
                 return await command.ExecuteNonQueryAsync(token);
             },

@@ -15,6 +15,12 @@ public sealed class DatabaseOptions
     public string ConnectionString { get; set; } = "";
 
     /// <summary>
+    /// The PostgreSQL schema for all tables, which is created if necessary. It replaces the connection's search path. Default:
+    /// <c>orleansml</c> in your own silo, otherwise empty, which keeps the search path.
+    /// </summary>
+    public string Schema { get; set; } = "";
+
+    /// <summary>
     /// Seconds for which an idempotent call is retried while the database is unavailable. Default 90, which is longer than a database
     /// restart or failover takes. With a smaller value, calls fail sooner during an outage; with a larger value, callers wait longer.
     /// </summary>

@@ -26,15 +26,21 @@ internal sealed class PostgreSqlDatabase : Database
     private readonly NpgsqlDataSource _dataSource;
     private readonly string? _limitIdle;
     private readonly string? _password;
+    private readonly string? _quotedSchema;
 
     public PostgreSqlDatabase(
         string connectionString,
         TimeSpan idleTransaction,
-        DatabaseRetry retry
+        DatabaseRetry retry,
+        string schema = ""
     )
         : base(retry)
     {
         var builder = new NpgsqlConnectionStringBuilder(connectionString);
+        if (schema.Length > 0)
+            builder.SearchPath = _quotedSchema =
+                $"\"{schema.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
         // What a session was told stays: it needs nothing else forgotten.
         builder.NoResetOnClose = true;
         // The operator's own options win.
@@ -146,10 +152,26 @@ internal sealed class PostgreSqlDatabase : Database
         return transaction;
     }
 
-    public override Task PrepareAsync(
+    public override async Task PrepareAsync(
         DbConnection connection,
         CancellationToken cancellationToken
-    ) => Task.CompletedTask;
+    )
+    {
+        // CREATE SCHEMA IF NOT EXISTS needs the privilege even if the schema exists.
+        if (
+            _quotedSchema is null
+            || await connection.ScalarAsync("SELECT current_schema()", cancellationToken) is string
+        )
+            return;
+
+        await using var transaction = await BeginAsync(connection, cancellationToken);
+        await LockMigrationsAsync(connection, cancellationToken);
+        await connection.RunAsync(
+            $"CREATE SCHEMA IF NOT EXISTS {_quotedSchema}",
+            cancellationToken
+        );
+        await transaction.CommitAsync(cancellationToken);
+    }
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancellationToken)
     {

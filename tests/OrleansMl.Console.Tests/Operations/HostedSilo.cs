@@ -76,7 +76,7 @@ internal sealed class HostedSilo : IAsyncDisposable
                 replace(builder.Services);
             }
         );
-        await SiloHost.PrepareDatabaseAsync(app, configuration, cancellationToken);
+        await SiloHost.PrepareDatabaseAsync(app, cancellationToken);
         await app.StartAsync(cancellationToken);
         return new HostedSilo(app, data, endpoints.PublicUrl);
     }

@@ -124,6 +124,7 @@ public sealed class TestGateway : IAsyncDisposable
             options.MinFreeBytes = 0;
             configure?.Invoke(options);
         });
+        services.AddGatewayHttp();
         if (secure is not null)
             services.Configure(secure);
         if (limit is not null)

@@ -66,7 +66,7 @@ public sealed class ExecutionModesTests : IAsyncLifetime
             endpoints,
             new SiloIdentity(configuration.Silo.Name, 1, configuration.Silo.Labels)
         );
-        await SiloHost.PrepareDatabaseAsync(_silo, configuration, Token);
+        await SiloHost.PrepareDatabaseAsync(_silo, Token);
         await _silo.StartAsync(Token);
         (_url, _grpc) = (new Uri(endpoints.PublicUrl), new Uri(endpoints.PublicGrpcUrl!));
         _client = new OrleansMlClient(endpoints.PublicUrl);

@@ -87,7 +87,7 @@ internal sealed class InProcessSilo : IAsyncDisposable
                 register?.Invoke(builder.Services);
             }
         );
-        await SiloHost.PrepareDatabaseAsync(app, configuration, cancellationToken);
+        await SiloHost.PrepareDatabaseAsync(app, cancellationToken);
         await app.StartAsync(cancellationToken);
         var silo = new InProcessSilo(folder, data, app, endpoints, log);
         foreach (var model in models ?? EchoModel.All)

@@ -21,7 +21,7 @@ internal sealed class TrainingGraphs(
 )
 {
     private const string NoSlot =
-        "No silo in the cluster can train. Install the package orleansml-training on a silo with the role 'train'.";
+        "No silo in the cluster can train. Install the package orleansml-training (in a .NET app, OrleansMl.Training) on a silo with the role 'train'.";
 
     // A pool that has just moved to another silo knows no slots until the next heartbeats arrive.
     private const int SlotAttempts = 15;

@@ -1,0 +1,44 @@
+using System.Net;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using OrleansMl.Core.Security;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Security;
+
+namespace OrleansMl.Hosting.Applications;
+
+/// <summary>Authenticates calls to OrleansMl's grains, and passes calls to the application's grains on untouched.</summary>
+internal sealed class AppGrainCalls(
+    GrainCallGuard guard,
+    SiloConfiguration configuration,
+    IOptions<ClusterTokenOptions> tokens,
+    IOptions<EndpointOptions> endpoints
+) : IIncomingGrainCallFilter
+{
+    private readonly bool _isGuarded = tokens.Value.GrainCalls switch
+    {
+        GrainCallCheck.Auto => configuration.Security.IsConfigured()
+            || !IsLoopback(endpoints.Value),
+        var configured => configured == GrainCallCheck.Check,
+    };
+
+    public Task Invoke(IIncomingGrainCallContext context) =>
+        PrefixedGrainTypes.IsOurs(context) ? InvokeOursAsync(context) : context.Invoke();
+
+    private async Task InvokeOursAsync(IIncomingGrainCallContext context)
+    {
+        using var culture = InvariantCultureScope.Enter();
+        await (_isGuarded ? guard.Invoke(context) : context.Invoke());
+    }
+
+    private static bool IsLoopback(EndpointOptions endpoints)
+    {
+        IPAddress?[] addresses =
+        [
+            endpoints.AdvertisedIPAddress,
+            endpoints.SiloListeningEndpoint?.Address,
+            endpoints.GatewayListeningEndpoint?.Address,
+        ];
+        return addresses.OfType<IPAddress>().All(IPAddress.IsLoopback);
+    }
+}

@@ -1,0 +1,151 @@
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Storage.Operations;
+
+namespace OrleansMl.Hosting.Applications;
+
+/// <summary>
+/// Runs OrleansMl's hosted services as one. The host would create them before the data folder is locked and the database is
+/// migrated, and run them in the application's culture.
+/// </summary>
+internal sealed partial class AppLifetime(
+    IServiceProvider services,
+    SiloConfiguration configuration,
+    AppRoutes routes,
+    ILogger<AppLifetime> logger
+) : BackgroundService, IHostedLifecycleService
+{
+    private IHostedService[] _services = [];
+
+    /// <summary>Takes over the hosted services that OrleansMl has added to a collection.</summary>
+    public static void Adopt(IServiceCollection services, IReadOnlySet<ServiceDescriptor> existing)
+    {
+        var added = services.Where(service =>
+            service.ServiceType == typeof(IHostedService) && !existing.Contains(service)
+        );
+        foreach (var service in added.ToList())
+        {
+            services.Remove(service);
+            services.AddKeyedSingleton(
+                typeof(IHostedService),
+                typeof(AppLifetime),
+                (provider, _) =>
+                    service.ImplementationInstance
+                    ?? service.ImplementationFactory?.Invoke(provider)
+                    ?? ActivatorUtilities.CreateInstance(provider, service.ImplementationType!)
+            );
+        }
+        services.AddHostedService<AppLifetime>();
+    }
+
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        using var culture = InvariantCultureScope.Enter();
+        if (services.GetRequiredService<IOptions<HostOptions>>().Value.ServicesStartConcurrently)
+            throw new InvalidOperationException(
+                "HostOptions.ServicesStartConcurrently: expected false, because OrleansMl's services must start after the silo."
+            );
+        if (routes.Prefix is not null)
+            AppAddresses.RequireAuthentication(
+                AppAddresses.GetConfigured(services),
+                configuration.Security
+            );
+
+        var data = services.GetRequiredService<DataDirectory>();
+        configuration.Silo.AdvertisedAddress =
+            $"{services.GetRequiredService<IOptions<EndpointOptions>>().Value.AdvertisedIPAddress}";
+        NativeEnvironment.DisableOnnxRuntimeTelemetry();
+        if (configuration.Silo.Slots.Any(slot => slot.StartsWith("cuda", StringComparison.Ordinal)))
+            NativeEnvironment.OrderCudaDevices();
+        LogStarting(configuration.Silo.Name, configuration.Storage.Database.Provider, data.Path);
+
+        await services.GetRequiredService<IDatabaseMigrator>().MigrateAsync(cancellationToken);
+        if (services.GetService<DatabaseMembership>() is { } membership)
+            await membership.RemoveStaleSilosAsync(cancellationToken);
+
+        _services = [.. services.GetKeyedServices<IHostedService>(typeof(AppLifetime))];
+        await StartEachAsync<IHostedLifecycleService>(service =>
+            service.StartingAsync(cancellationToken)
+        );
+    }
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await StartEachAsync<IHostedService>(service => service.StartAsync(cancellationToken));
+        await base.StartAsync(cancellationToken);
+    }
+
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        // Addresses that are set in code are known only now. Until here, the gateway has rejected each remote request.
+        if (routes.Prefix is not null)
+            AppAddresses.RequireAuthentication(
+                AppAddresses.GetBound(services),
+                configuration.Security
+            );
+
+        return StartEachAsync<IHostedLifecycleService>(service =>
+            service.StartedAsync(cancellationToken)
+        );
+    }
+
+    public Task StoppingAsync(CancellationToken cancellationToken) =>
+        StopEachAsync<IHostedLifecycleService>(service => service.StoppingAsync(cancellationToken));
+
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        await StopEachAsync<IHostedService>(service => service.StopAsync(cancellationToken));
+    }
+
+    public Task StoppedAsync(CancellationToken cancellationToken) =>
+        StopEachAsync<IHostedLifecycleService>(service => service.StoppedAsync(cancellationToken));
+
+    /// <summary>Fails if a background service fails, so that the application's policy for such failures applies.</summary>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var running = _services
+            .OfType<BackgroundService>()
+            .Select(service => service.ExecuteTask)
+            .OfType<Task>();
+        await foreach (var ended in Task.WhenEach(running).WithCancellation(stoppingToken))
+        {
+            if (ended.IsFaulted)
+                await ended;
+        }
+    }
+
+    private async Task StartEachAsync<TService>(Func<TService, Task> start)
+    {
+        using var culture = InvariantCultureScope.Enter();
+        foreach (var service in _services.OfType<TService>())
+            await start(service);
+    }
+
+    private async Task StopEachAsync<TService>(Func<TService, Task> stop)
+        where TService : IHostedService
+    {
+        using var culture = InvariantCultureScope.Enter();
+        foreach (var service in _services.OfType<TService>().Reverse())
+        {
+            try
+            {
+                await stop(service);
+            }
+            catch (Exception error)
+            {
+                LogStopFailed(error, service.GetType().Name);
+            }
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "OrleansMl is starting as {Name} with a {Database} database and the data folder {Path}"
+    )]
+    private partial void LogStarting(string name, DatabaseProvider database, string path);
+
+    [LoggerMessage(LogLevel.Error, "{Service} failed to stop")]
+    private partial void LogStopFailed(Exception error, string service);
+}

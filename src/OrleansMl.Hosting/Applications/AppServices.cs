@@ -1,0 +1,90 @@
+using Orleans.Metadata;
+using Orleans.Runtime.MembershipService.SiloMetadata;
+using Orleans.Serialization;
+using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Security;
+using OrleansMl.Grains;
+using OrleansMl.Grains.Security;
+using OrleansMl.Hosting.Operations;
+using OrleansMl.Services.Operations;
+using OrleansMl.Services.Security;
+using OrleansMl.Services.Training;
+
+namespace OrleansMl.Hosting.Applications;
+
+/// <summary>Registers OrleansMl in an application's container, without changing the application's own services.</summary>
+internal static class AppServices
+{
+    public static void Add(ISiloBuilder silo, AppSettings settings)
+    {
+        var (services, configuration) = (silo.Services, settings.Configuration);
+        var existing = services.ToHashSet();
+
+        services.AddSingleton(settings);
+        services.AddKeyedSingleton(
+            GrainsSiloBuilderExtensions.ConfigurationKey,
+            configuration.Root
+        );
+        services.AddSingleton(_ => settings.LockData());
+        services.AddSingleton(provider => new SiloIdentity(
+            configuration.Silo.Name,
+            provider
+                .GetRequiredService<DataDirectory>()
+                .NextIncarnation(provider.GetRequiredService<TimeProvider>()),
+            configuration.Silo.Labels
+        ));
+
+        services.AddSiloStorage(configuration);
+        AddGrains(silo, configuration);
+        AddMetadata(silo);
+        services.AddSiloServices(configuration, settings.DataPath);
+
+        services.AddSingleton<AppRoutes>();
+        services.AddSingleton(provider => new IsolatedWebApp(services, provider));
+        services.AddHostedService(provider => provider.GetRequiredService<IsolatedWebApp>());
+        AppLifetime.Adopt(services, existing);
+    }
+
+    private static void AddGrains(ISiloBuilder silo, SiloConfiguration configuration)
+    {
+        var services = silo.Services;
+
+        // The application does not compile against these assemblies, so Orleans' generated code does not list them.
+        services.AddSerializer(serializer =>
+            serializer
+                .AddAssembly(typeof(ITrainingPoolGrain).Assembly)
+                .AddAssembly(typeof(GrainStorageNames).Assembly)
+                .AddAssembly(typeof(GrainTypeNames).Assembly)
+                .AddAssembly(typeof(GrainsSiloBuilderExtensions).Assembly)
+        );
+        // Orleans uses the first provider that knows a class.
+        services.Insert(0, ServiceDescriptor.Singleton<IGrainTypeProvider, PrefixedGrainTypes>());
+        silo.AddDatabaseState();
+        silo.AddOrleansMlGrains();
+
+        // AppGrainCalls applies the guard to our grains only.
+        services.Configure<ClusterTokenOptions>(options =>
+            configuration.Fill(ClusterTokenOptions.Section, options)
+        );
+        services.AddGrainCallGuard(GrainCallCheck.Off);
+        services.AddSingleton<GrainCallGuard>();
+        silo.AddIncomingGrainCallFilter<AppGrainCalls>();
+        silo.AddOutgoingGrainCallFilter<AppProofFilter>();
+    }
+
+    private static void AddMetadata(ISiloBuilder silo)
+    {
+        var services = silo.Services;
+
+        // The routes are mapped later. Orleans reads the dictionary when it creates the options, right after this callback.
+        Dictionary<string, string> metadata = [];
+        services
+            .AddOptions<SiloMetadata>()
+            .Configure<IServiceProvider>((_, provider) => AppMetadata.Fill(metadata, provider));
+        silo.UseSiloMetadata(metadata);
+
+        services.AddSingleton<ITrainingAvailability, ClusterTrainingAvailability>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, AppClusterCheck>();
+    }
+}

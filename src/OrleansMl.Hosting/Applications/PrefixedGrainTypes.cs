@@ -1,0 +1,33 @@
+using System.Reflection;
+using Orleans.Metadata;
+using OrleansMl.Grains;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Hosting.Applications;
+
+/// <inheritdoc cref="GrainTypeNames"/>
+internal sealed class PrefixedGrainTypes(IServiceProvider services) : IGrainTypeProvider
+{
+    public bool TryGetGrainType(Type type, out GrainType grainType)
+    {
+        grainType = default;
+        if (
+            type.Assembly != typeof(GrainsSiloBuilderExtensions).Assembly
+            || type.GetCustomAttribute<GrainTypeAttribute>() is not { } declared
+        )
+            return false;
+
+        grainType = GrainType.Create(
+            $"{GrainTypeNames.Prefix}{declared.GetGrainType(services, type)}"
+        );
+        return true;
+    }
+
+    /// <summary>Returns whether a call goes to one of OrleansMl's grains or grain services.</summary>
+    public static bool IsOurs(IGrainCallContext call) =>
+        GrainTypeNames.HasPrefix(call.TargetId.Type)
+        || (
+            call.TargetId.IsSystemTarget()
+            && call.Request.GetInterfaceType().Assembly == typeof(GrainTypeNames).Assembly
+        );
+}
