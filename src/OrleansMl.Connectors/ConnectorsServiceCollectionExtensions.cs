@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansMl.Connectors.Sql;
+using OrleansMl.Core.Connections;
 
 namespace OrleansMl.Connectors;
 
@@ -6,6 +8,8 @@ public static class ConnectorsServiceCollectionExtensions
 {
     public static IServiceCollection AddOrleansMlConnectors(this IServiceCollection services)
     {
+        services.AddSingleton<SqlConnections>();
+        services.AddSingleton<IConnector, SqlConnector>();
         return services;
     }
 }

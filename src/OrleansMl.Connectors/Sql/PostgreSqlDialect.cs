@@ -1,0 +1,139 @@
+using System.Data;
+using System.Data.Common;
+using System.Globalization;
+using Npgsql;
+using OrleansMl.Core.Datasets;
+
+namespace OrleansMl.Connectors.Sql;
+
+internal sealed class PostgreSqlDialect : SqlDialect
+{
+    private const string Money = "money";
+    private static readonly long Epoch = DatasetDates.Of(
+        new DateTime(2000, 1, 1, 0, 0, 0, DateTimeKind.Utc)
+    );
+
+    public override string Quote(string identifier) =>
+        $"\"{identifier.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    public override DbConnection Create(string connectionString, string? password)
+    {
+        var settings = new NpgsqlConnectionStringBuilder(connectionString)
+        {
+            Pooling = false,
+            Enlist = false,
+            Timezone = "UTC",
+            ReadBufferSize = 64 << 10,
+        };
+        settings.ApplicationName ??= "OrleansMl";
+        settings.Password = password ?? settings.Password;
+        return new NpgsqlConnection(settings.ConnectionString);
+    }
+
+    public override bool IsLoginFailure(Exception error) =>
+        error
+            is PostgresException
+            {
+                SqlState: PostgresErrorCodes.InvalidPassword
+                    or PostgresErrorCodes.InvalidAuthorizationSpecification
+                    or PostgresErrorCodes.InvalidCatalogName
+            };
+
+    public override string? GetQueryError(Exception error) =>
+        error is PostgresException { InvariantSeverity: "ERROR" } reported
+            ? $"{reported.MessageText}. {reported.Hint}".TrimEnd()
+            : null;
+
+    public override async Task<DbTransaction> BeginReadOnlyAsync(
+        DbConnection session,
+        CancellationToken cancellationToken
+    )
+    {
+        var transaction = await session.BeginTransactionAsync(
+            IsolationLevel.RepeatableRead,
+            cancellationToken
+        );
+        await using var command = session.CreateCommand();
+        command.CommandText = "SET TRANSACTION READ ONLY";
+        await command.ExecuteNonQueryAsync(cancellationToken);
+        return transaction;
+    }
+
+    public override async Task CompileAsync(DbCommand command, CancellationToken cancellationToken)
+    {
+        await using var reader = await command.ExecuteReaderAsync(
+            CommandBehavior.SchemaOnly,
+            cancellationToken
+        );
+    }
+
+    // With a positional parameter, Npgsql sends the text unsplit, and the server rejects a second statement such as COMMIT.
+    public override void Restrict(DbCommand command) =>
+        command.Parameters.Add(new NpgsqlParameter<int> { TypedValue = 0 });
+
+    // The server's text is exact for every type, including numerics beyond System.Decimal and the types of extensions.
+    public override void Prepare(DbCommand command, IReadOnlyList<SqlColumn> columns) =>
+        ((NpgsqlCommand)command).UnknownResultTypeList = [
+            .. columns.Select(column =>
+                column
+                    is {
+                        Type: SqlType.Text or SqlType.Decimal or SqlType.BigInteger,
+                        TypeName: not (Money or "bytea")
+                    }
+            ),
+        ];
+
+    public override SqlColumn? Map(DbColumn column) =>
+        ((Npgsql.Schema.NpgsqlDbColumn)column).PostgresType.Name switch
+        {
+            "smallint" => new(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt16(i))),
+            "integer" => new(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt32(i))),
+            "bigint" => new(SqlType.Integer, (reader, i) => SqlValue.Of(reader.GetInt64(i))),
+            "real" => new(SqlType.Float, (reader, i) => SqlValue.Of(reader.GetFloat(i))),
+            "double precision" => new(
+                SqlType.Float,
+                (reader, i) => SqlValue.Of(reader.GetDouble(i))
+            ),
+            "boolean" => new(SqlType.Boolean, (reader, i) => SqlValue.Of(reader.GetBoolean(i))),
+            "numeric" => new(
+                column is { NumericPrecision: > 0, NumericScale: null or 0 }
+                    ? SqlType.BigInteger
+                    : SqlType.Decimal,
+                ReadNumeric
+            ),
+            Money => new(
+                SqlType.Decimal,
+                (reader, i) =>
+                    SqlValue.Of(reader.GetDecimal(i).ToString(CultureInfo.InvariantCulture))
+            )
+            {
+                Note = "was read with two decimal places",
+            },
+            "date" => new(
+                SqlType.Timestamp,
+                (reader, i) => SinceEpoch((Int128)reader.GetInt32(i) * TimeSpan.MicrosecondsPerDay)
+            ),
+            "timestamp without time zone" => new(SqlType.Timestamp, ReadTimestamp),
+            "timestamp with time zone" => new SqlColumn(SqlType.Timestamp, ReadTimestamp).InUtc(),
+            "bytea" => SqlColumn.Binary,
+            "text" or "character varying" or "character" or "name" or "uuid" => SqlColumn.Text,
+            _ => SqlColumn.Text with { Note = "was read as text" },
+        };
+
+    private static SqlValue ReadNumeric(DbDataReader reader, int ordinal) =>
+        reader.GetString(ordinal) is [.., >= '0' and <= '9'] digits
+            ? SqlValue.Of(digits)
+            : SqlValue.Unrepresentable;
+
+    // The raw integer does not depend on Npgsql's legacy timestamp switch, which a host may have set.
+    private static SqlValue ReadTimestamp(DbDataReader reader, int ordinal) =>
+        SinceEpoch(reader.GetInt64(ordinal));
+
+    private static SqlValue SinceEpoch(Int128 microseconds)
+    {
+        var value = microseconds + Epoch;
+        return value < DatasetDates.Earliest || value > DatasetDates.Latest
+            ? SqlValue.Unrepresentable
+            : SqlValue.Of((long)value);
+    }
+}

@@ -1,0 +1,25 @@
+using System.Data.Common;
+
+namespace OrleansMl.Connectors.Sql;
+
+/// <summary>A column of a query, with the function that reads its non-null values.</summary>
+internal sealed record SqlColumn(SqlType Type, Func<DbDataReader, int, SqlValue> Read)
+{
+    public string Name { get; init; } = "";
+
+    public string TypeName { get; init; } = "";
+
+    /// <summary>How the values are converted, if users might not expect it.</summary>
+    public string? Note { get; init; }
+
+    public static SqlColumn Text { get; } =
+        new(SqlType.Text, (reader, i) => SqlValue.Of(reader.GetString(i)));
+
+    public static SqlColumn Binary { get; } =
+        new(SqlType.Text, (reader, i) => SqlValue.Of(reader.GetFieldValue<byte[]>(i)))
+        {
+            Note = "was read as hexadecimal text",
+        };
+
+    public SqlColumn InUtc() => this with { Note = "was converted to UTC" };
+}

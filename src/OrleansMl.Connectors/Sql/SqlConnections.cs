@@ -1,0 +1,106 @@
+using System.Data.Common;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.Extensions.Logging;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Connections;
+
+namespace OrleansMl.Connectors.Sql;
+
+/// <summary>Opens database connections, and turns the drivers' exceptions into errors without secrets or addresses.</summary>
+internal sealed partial class SqlConnections(ILogger<SqlConnections> logger)
+{
+    private const int MaxMessageLength = 1_000;
+
+    /// <summary>Opens a session in UTC. Sessions are not pooled, because a user's query can change their settings.</summary>
+    public async Task<DbConnection> OpenAsync(
+        ResolvedConnection connection,
+        CancellationToken cancellationToken
+    )
+    {
+        var dialect = SqlDialect.Of(connection.Type);
+        var session = Create(dialect, connection);
+        try
+        {
+            await dialect.OpenAsync(session, cancellationToken);
+            return session;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            await session.DisposeAsync();
+            cancellationToken.ThrowIfCancellationRequested();
+            throw Fail(connection, DescribeOpenFailure(dialect, error), error);
+        }
+    }
+
+    /// <summary>Returns the exception to throw for a failed command. It has no inner exception, because tasks log those.</summary>
+    public Exception Translate(ResolvedConnection connection, Exception error)
+    {
+        if (SqlDialect.Of(connection.Type).GetQueryError(error) is not { } message)
+            return Fail(
+                connection,
+                "the server closed the connection or stopped responding",
+                error
+            );
+
+        // Not redacted: servers quote the query, so masking the password would confirm a user's guess.
+        return new InvalidInputException(
+            $"Connection '{connection}': the database reported: {message[..Math.Min(message.Length, MaxMessageLength)]}"
+        );
+    }
+
+    private static DbConnection Create(SqlDialect dialect, ResolvedConnection connection)
+    {
+        try
+        {
+            return connection.Options.ConnectionString is { Length: > 0 } settings
+                ? dialect.Create(settings, connection.RevealSecret())
+                : dialect.Create(connection.RevealSecret()!, password: null);
+        }
+        catch (Exception error)
+            when (error
+                    is ArgumentException
+                        or FormatException
+                        or OverflowException
+                        or InvalidOperationException
+                        or NotSupportedException
+            )
+        {
+            throw Malformed(connection);
+        }
+    }
+
+    // The driver's message quotes the string, so it is not even logged.
+    private static ConflictException Malformed(ResolvedConnection connection) =>
+        new(
+            $"Connection '{connection}' cannot be used: its connection string is not valid for {connection.Type}. Ask an administrator to correct it."
+        );
+
+    private static string DescribeOpenFailure(SqlDialect dialect, Exception error) =>
+        error.GetBaseException() switch
+        {
+            _ when dialect.IsLoginFailure(error) =>
+                "the server rejected the user name, password or database name",
+            AuthenticationException => "the TLS handshake failed",
+            SocketException or TimeoutException => "the server cannot be reached",
+            _ => "the silo could not connect to the server",
+        };
+
+    // Not an UnavailableException, which clients would retry for minutes before they show it.
+    private ConflictException Fail(ResolvedConnection connection, string reason, Exception error)
+    {
+        var detail = $"{error.Message} {error.InnerException?.Message}";
+        LogFailure(
+            connection.Name,
+            connection.RevealSecret() is { } secret
+                ? detail.Replace(secret, "***", StringComparison.Ordinal)
+                : detail
+        );
+        return new ConflictException(
+            $"Connection '{connection}' failed: {reason}. The silo's log has the details."
+        );
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Connection {Name} failed: {Detail}")]
+    private partial void LogFailure(string name, string detail);
+}
