@@ -16,7 +16,10 @@ internal static class InstalledExamples
 
     private static string Resolve(string arg, string baseDirectory)
     {
-        if (!arg.StartsWith(Prefix, StringComparison.Ordinal) || File.Exists(arg))
+        if (
+            !arg.Replace(Path.DirectorySeparatorChar, '/')
+                .StartsWith(Prefix, StringComparison.Ordinal) || File.Exists(arg)
+        )
             return arg;
 
         List<string> roots = [baseDirectory, Path.Combine(baseDirectory, "..")];
