@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Core.Deletion;
 
 namespace OrleansMl.Grains.Training;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using OrleansMl.Contracts.Federated;
-using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Federated;
 using OrleansMl.Services.Federated.Selection;
 using OrleansMl.Services.Federated.Updates;
