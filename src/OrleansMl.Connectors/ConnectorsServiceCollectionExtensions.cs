@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansMl.Connectors.Sql;
+using OrleansMl.Connectors.Tables;
 using OrleansMl.Core.Connections;
+using OrleansMl.Core.Scoring;
 
 namespace OrleansMl.Connectors;
 
@@ -10,6 +12,7 @@ public static class ConnectorsServiceCollectionExtensions
     {
         services.AddSingleton<SqlConnections>();
         services.AddSingleton<IConnector, SqlConnector>();
+        services.AddSingleton<IScoreWriter, TableScoreWriter>();
         return services;
     }
 }

@@ -45,6 +45,14 @@ public sealed class DataOptions : ICheckedOptions
     [Range(1, double.PositiveInfinity)]
     public int MaxFiles { get; set; } = 10_000;
 
+    /// <summary>Maximum number of objects under an imported S3 prefix. The listing is held in memory. Default 500,000.</summary>
+    [Range(1, 10_000_000)]
+    public int MaxBucketObjects { get; set; } = 500_000;
+
+    /// <summary>Maximum bytes that one import or sync downloads from S3 to <c>TemporaryDirectory</c>. Default 20 GiB.</summary>
+    [Range(1, 1L << 50)]
+    public long MaxBucketBytes { get; set; } = 20L << 30;
+
     /// <summary>
     /// Maximum columns per dataset. The limit keeps a dataset version's metadata small, because the metadata holds statistics for every
     /// column. Default 2,000.

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using OrleansMl.Core.Connections;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Datasets.DryRuns;
 using OrleansMl.Core.Datasets.Export;
@@ -8,6 +9,8 @@ using OrleansMl.Core.Datasets.Splitting;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Scoring;
+using OrleansMl.Data.Buckets;
 using OrleansMl.Data.Datasets;
 using OrleansMl.Data.Datasets.DryRuns;
 using OrleansMl.Data.Datasets.Export;
@@ -51,4 +54,10 @@ public static class DataServiceCollectionExtensions
         services.TryAddSingleton<IFeatureFiles, FeatureFiles>();
         return services;
     }
+
+    /// <summary>Adds imports from buckets and scoring into them. They need an <see cref="Core.Connections.Buckets.IBuckets"/>.</summary>
+    public static IServiceCollection AddOrleansMlBuckets(this IServiceCollection services) =>
+        services
+            .AddSingleton<IConnector, BucketConnector>()
+            .AddSingleton<IScoreWriter, BucketScoreWriter>();
 }

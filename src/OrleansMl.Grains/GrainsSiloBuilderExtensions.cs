@@ -204,6 +204,7 @@ public static class GrainsSiloBuilderExtensions
 
         services.AddCheckedOptions<SourceOptions>(SourceOptions.Section);
         services.AddSingleton<IConnections, ConfiguredConnections>();
+        services.AddSingleton<ScoreDelivery>();
 
         builder.AddFederatedJobs();
         builder.AddOutgoingGrainCallFilter<MessageSizeFilter>();

@@ -71,7 +71,7 @@ internal static class SiloServices
         services.AddHistorySampling(configuration.Silo.Name, dataPath);
         services.AddOrleansMlEvents();
         services.AddOrleansMlDeletion();
-        services.AddOrleansMlConnectors();
+        services.AddOrleansMlConnectors().AddOrleansMlBuckets();
         var nats = new NatsOptions();
         configuration.Fill(NatsOptions.Section, nats);
         var kafka = new KafkaOptions();

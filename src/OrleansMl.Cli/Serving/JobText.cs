@@ -26,6 +26,10 @@ internal static class JobText
             session.Line(
                 $"attempt {job.Attempt} on {job.Silo}, {job.Chunks.Count} {(job.Chunks.Count == 1 ? "chunk" : "chunks")} done"
             );
+        if (spec.WriteTo is { } destination)
+            session.Line(
+                $"{(job.Phase is InferenceJobPhase.Succeeded ? "wrote to" : "destination:")} {ScoringDestinations.Describe(destination)}"
+            );
         if (job.ResultDataset is { } result)
             session.Line($"created dataset {result}");
         else if (job.Phase is InferenceJobPhase.Succeeded)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Serving.Jobs;
 using OrleansMl.Contracts.Serving.Schedules;
+using OrleansMl.Core.Scoring;
 using OrleansMl.Platform;
 
 namespace OrleansMl.Cli.Serving;
@@ -55,7 +56,8 @@ internal static class ScheduleText
 
     public static string DescribeRequest(BatchAsk ask) =>
         $"{ask.Model}{(ask.Reference.Length == 0 ? "" : $"@{ask.Reference}")} on {ask.Dataset}@{ask.DatasetVersion?.ToString(CultureInfo.InvariantCulture) ?? "latest"}"
-        + (ask.Output is null ? "" : $" into {ask.Output}");
+        + (ask.Output is null ? "" : $" into {ask.Output}")
+        + (ask.WriteTo is null ? "" : $", writing to {ScoringDestinations.Describe(ask.WriteTo)}");
 
     /// <summary>The time as clocks in the schedule's zone have it, with the offset that then holds.</summary>
     private static string Local(DateTimeOffset time, BatchScheduleSpec spec) =>

@@ -7,4 +7,10 @@ public sealed record DatasetSourceFile(string Name, string Path)
 {
     /// <summary>Rows of a text file that start before this line are skipped.</summary>
     public long FirstLine { get; init; }
+
+    /// <summary>Whether the name is a path below a bucket's prefix, whose <c>name=value</c> folders are partition columns.</summary>
+    public bool IsObjectKey { get; init; }
+
+    /// <summary>For an archive of newly added images: the folders of the earlier images, each with a trailing slash.</summary>
+    public IReadOnlyList<string> ImportedFolders { get; init; } = [];
 }

@@ -16,4 +16,7 @@ public interface IScoringReport
         DatasetCommit commit,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Writes all scored rows to the job's destination. Only the manifest's schema, shards and images describe them.</summary>
+    Task DeliverAsync(DatasetManifest scores, CancellationToken cancellationToken);
 }

@@ -47,6 +47,9 @@ public sealed record ScoringDocument
     [Text("a dataset's name", 100, DocumentTexts.ResourcePattern)]
     public string? Output { get; init; }
 
+    [Key("A database table or a bucket that also receives the results.", Unset = "none")]
+    public DestinationDocument? WriteTo { get; init; }
+
     /// <summary>Rows of a chunk; null: chosen.</summary>
     [Key(
         "Number of rows between progress checkpoints.",
@@ -90,6 +93,7 @@ public sealed record ScoringDocument
             Keep = Keep,
             Prefix = Prefix,
             Output = Output,
+            WriteTo = WriteTo?.ToDestination(),
             ChunkRows = ChunkRows,
             KeepFor = KeepFor,
         };

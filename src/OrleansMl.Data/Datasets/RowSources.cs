@@ -3,6 +3,7 @@ using OrleansMl.Core.Datasets;
 using OrleansMl.Data.Datasets.Export;
 using OrleansMl.Data.Datasets.Images;
 using OrleansMl.Data.Datasets.Parquet;
+using OrleansMl.Data.Datasets.Partitions;
 using OrleansMl.Data.Datasets.Tables;
 
 namespace OrleansMl.Data.Datasets;
@@ -16,6 +17,13 @@ internal static class RowSources
     /// <param name="isWhole">Whether all rows of text files are looked at before anything is decided.</param>
     /// <param name="images">Receives the images that are embedded in the files; null reads them as missing values.</param>
     public static IRowSource Open(
+        DatasetImportRequest request,
+        DataOptions options,
+        bool isWhole,
+        ImageCollector? images
+    ) => PartitionedSource.Open(request, files => OpenFiles(files, options, isWhole, images));
+
+    private static IRowSource OpenFiles(
         DatasetImportRequest request,
         DataOptions options,
         bool isWhole,

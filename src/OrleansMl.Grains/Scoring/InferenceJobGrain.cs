@@ -24,6 +24,7 @@ internal sealed class InferenceJobGrain(
     IOptions<ScoringOptions> options,
     IProjects projects,
     ProjectStorage quota,
+    ScoreDelivery delivery,
     WorkItemServices services
 )
     : WorkItemGrain<InferenceJobState, InferenceJobSnapshot>(
@@ -65,6 +66,7 @@ internal sealed class InferenceJobGrain(
             RequireUnusedId();
             ScoringSpecs.Check(Id, spec, options.Value.MaxChunks);
             projects.Require(Id, ResourceUses.Of(spec));
+            await delivery.RequireAsync(Id, spec.WriteTo, cancellationToken);
             await quota.RequireFreeSpaceAsync(Id, cancellationToken);
 
             if (spec.Request is { } request)

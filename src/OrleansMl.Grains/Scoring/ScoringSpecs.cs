@@ -36,6 +36,10 @@ internal static class ScoringSpecs
             throw new InvalidInputException(
                 $"job '{id}': 'output' and 'keep' only apply when scoring a dataset, but this job runs a single inference request. Remove 'output' and 'keep'."
             );
+        if (spec is { Request: not null, WriteTo: not null })
+            throw new InvalidInputException(
+                $"job '{id}': 'write_to' only applies when scoring a dataset."
+            );
         if (spec.Split is not null && !DatasetSplits.Names.Contains(spec.Split))
             throw new InvalidInputException(
                 $"job '{id}': 'split' must be train, validation or test, got '{spec.Split}'."

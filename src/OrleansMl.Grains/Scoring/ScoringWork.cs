@@ -21,6 +21,7 @@ internal sealed class ScoringWork(
     ILocalArtifacts artifacts,
     DatasetScoring datasets,
     RequestScoring requests,
+    ScoreDelivery delivery,
     ModelSignatures signatures,
     IModelSource models,
     IProjects projects,
@@ -39,7 +40,7 @@ internal sealed class ScoringWork(
         var job = work.Document;
         projects.Require(job.Id, ResourceUses.Of(job.Spec));
 
-        var report = new ChunkReporter(grains, projects, work, time, stop);
+        var report = new ChunkReporter(grains, projects, delivery, work, time, stop);
         var batchRows = options.Value.BatchRows;
 
         JobResult result;
@@ -66,6 +67,14 @@ internal sealed class ScoringWork(
                 AllowsOrder = true,
             };
             using var inputs = await signatures.OfRowsAsync(job.Spec.Model, rows, stop);
+            if (job.Spec.WriteTo is { } destination)
+                await delivery.CheckAsync(
+                    job.Id,
+                    destination,
+                    ScoringPlan.Of(inputs, job.Spec.Keep, job.Spec.Prefix).Schema,
+                    stop
+                );
+
             var training = await GrainRetry.CallAsync(
                 () => TrainingDatasets.FindAsync(models, grains, artifacts, job.Spec.Model, stop),
                 time,
@@ -88,6 +97,7 @@ internal sealed class ScoringWork(
     private sealed class ChunkReporter(
         IGrainFactory grains,
         IProjects projects,
+        ScoreDelivery delivery,
         WorkContext<InferenceJobSnapshot, ScoringStep> work,
         TimeProvider time,
         CancellationToken stop
@@ -127,6 +137,21 @@ internal sealed class ScoringWork(
                     stop
                 )
             ).Id;
+
+        public Task DeliverAsync(DatasetManifest scores, CancellationToken cancellationToken) =>
+            delivery.WriteAsync(
+                work.Id,
+                work.Document.Spec.WriteTo!,
+                scores,
+                RequireCurrentAsync,
+                cancellationToken
+            );
+
+        private async Task RequireCurrentAsync()
+        {
+            projects.Require(work.Id, ResourceUses.Of(work.Document.Spec));
+            await work.ReportAsync(_rowsDone, work.Document.Spec.Rows, "rows", new ScoringStep());
+        }
 
         private async Task<string?> FindBlockWarningAsync() =>
             work.Document.Spec.Dataset is { } dataset

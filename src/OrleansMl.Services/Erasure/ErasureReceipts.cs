@@ -8,6 +8,7 @@ internal static class ErasureReceipts
     private static readonly string[] AlwaysOutOfReach =
     [
         "Backups, exports, downloads, import folders, and whatever was sent to devices, brokers, webhooks or consumers.",
+        "The databases and buckets of connections, including the tables and prefixes that scoring jobs wrote to, and the encrypted object keys that a synced dataset remembers until its versions are deleted.",
         "Files that users' code wrote outside the cluster's storage, and the temporary files of running work.",
         "Log files and telemetry, whose error messages can quote a cell.",
         "Disks of silos that are offline, old object versions in S3, and freed disk blocks.",

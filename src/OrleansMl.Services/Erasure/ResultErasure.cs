@@ -1,6 +1,7 @@
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Core.Erasure;
+using OrleansMl.Core.Scoring;
 using OrleansMl.Services.Deletion;
 
 namespace OrleansMl.Services.Erasure;
@@ -54,6 +55,11 @@ internal sealed class ResultErasure(
         var contains = mentions.Claim(kind, id);
         if (!contains && task.Source is null)
             return;
+
+        if (task.Destination is { } destination)
+            attempt.OutOfReach.Add(
+                $"The scoring results in {ScoringDestinations.Describe(destination)}."
+            );
 
         // A scoring job is stopped, because it resumes by row position and the positions have changed.
         var isJob = kind is DeletionKinds.Job;

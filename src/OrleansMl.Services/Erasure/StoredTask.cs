@@ -1,5 +1,8 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Deletion;
 using OrleansMl.Core.Erasure;
 using OrleansMl.Core.Reports;
@@ -36,6 +39,8 @@ internal sealed partial record StoredTask(
         TrialDocument.Kind,
     ];
 
+    public ScoringDestination? Destination { get; init; }
+
     /// <summary>Returns null for the state of any other grain.</summary>
     public static StoredTask? Parse(StoredState state, ErasureAttempt attempt)
     {
@@ -64,7 +69,10 @@ internal sealed partial record StoredTask(
             (string?)course["phase"] is "succeeded" or "failed" or "cancelled",
             source,
             kind is not DeletionKinds.Task || KindsThatKeepRows.Contains((string?)spec["kind"])
-        );
+        )
+        {
+            Destination = spec["writeTo"].Deserialize<ScoringDestination>(ContractsJson.Options),
+        };
     }
 
     [GeneratedRegex(

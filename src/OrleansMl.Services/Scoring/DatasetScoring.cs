@@ -85,6 +85,16 @@ public sealed class DatasetScoring(
             throw new InvalidInputException(
                 $"{spec.Model} cannot make a prediction for any row of {manifest.Id}. {string.Join(' ', RowNotes.Sentences(notes))}"
             );
+        if (spec.WriteTo is not null)
+            await report.DeliverAsync(
+                manifest with
+                {
+                    Schema = plan.Schema,
+                    Shards = ShardsOf(chunks),
+                },
+                cancellationToken
+            );
+
         return new JobResult
         {
             Attempt = job.Attempt,
@@ -206,12 +216,10 @@ public sealed class DatasetScoring(
     )
     {
         var statistics = new DatasetStatistics(plan.Schema, new StatisticsLimits());
-        List<DatasetShard> files = [];
-        foreach (var chunk in chunks)
+        var files = ShardsOf(chunks);
+        foreach (var shard in files)
         {
-            if (chunk.Artifact is not { } artifact)
-                continue;
-            using var file = await artifacts.AcquireAsync(artifact, cancellationToken);
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
             await ScoringCalls.OffPoolAsync(
                 () =>
                 {
@@ -220,15 +228,6 @@ public sealed class DatasetScoring(
                     return true;
                 },
                 cancellationToken
-            );
-            files.Add(
-                new DatasetShard
-                {
-                    Artifact = artifact,
-                    Rows = chunk.Rows,
-                    Bytes = chunk.Bytes,
-                    SinceVersion = 0,
-                }
             );
         }
         var spec = job.Spec;
@@ -260,4 +259,17 @@ public sealed class DatasetScoring(
             },
         };
     }
+
+    private static List<DatasetShard> ShardsOf(List<JobChunk> chunks) =>
+        [
+            .. chunks
+                .Where(chunk => chunk.Artifact is not null)
+                .Select(chunk => new DatasetShard
+                {
+                    Artifact = chunk.Artifact!.Value,
+                    Rows = chunk.Rows,
+                    Bytes = chunk.Bytes,
+                    SinceVersion = 0,
+                }),
+        ];
 }

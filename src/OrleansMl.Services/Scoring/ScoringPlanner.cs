@@ -60,7 +60,11 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
             },
             cancellationToken
         );
-        var plan = ScoringPlan.Of(inputs, ask.Keep, ask.Prefix);
+        var keep = ScoringDestinations.KeepWithKey(ask.Keep, ask.WriteTo, manifest.Schema);
+        var plan = ScoringPlan.Of(inputs, keep, ask.Prefix);
+        if (ask.WriteTo is { } destination)
+            _ = ScoringDestinations.SelectColumns(destination, plan.Schema);
+
         var rows = ask.Split is null
             ? manifest.Rows
             : manifest.Statistics.FirstOrDefault(s => s.Split == ask.Split)?.Rows ?? 0;
@@ -78,7 +82,8 @@ public sealed class ScoringPlanner(IModelSource models, ModelSignatures signatur
             Dataset = manifest.Id,
             FeatureSources = inputs.FeatureSources,
             Split = ask.Split,
-            Keep = ask.Keep,
+            Keep = keep,
+            WriteTo = ask.WriteTo,
             Prefix = ask.Prefix,
             Output = ask.Output,
             ChunkRows =

@@ -66,6 +66,11 @@ public sealed class ScoringSubmission(
     {
         if (!ScoringDocument.TryParse(text, out var document, out var errors))
             throw DocumentError.ToException("job", errors);
+
+        // The destination may have changed since the earlier job wrote to it.
+        if (document.WriteTo is not null)
+            return null;
+
         var spec = await planner.PlanAsync(
             grains,
             document.ToAsk(),

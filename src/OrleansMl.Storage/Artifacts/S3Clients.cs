@@ -14,6 +14,14 @@ internal static class S3Clients
         TimeProvider time
     )
     {
+        var config = Configure(options, time);
+        return credentials is null
+            ? new AmazonS3Client(config)
+            : new AmazonS3Client(credentials, config);
+    }
+
+    public static AmazonS3Config Configure(S3ArtifactOptions options, TimeProvider time)
+    {
         var config = new AmazonS3Config
         {
             // Newer checksum trailers are unknown to many servers; what is read is verified by its SHA-256 anyway.
@@ -34,8 +42,6 @@ internal static class S3Clients
         {
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(options.Region);
         }
-        return credentials is null
-            ? new AmazonS3Client(config)
-            : new AmazonS3Client(credentials, config);
+        return config;
     }
 }

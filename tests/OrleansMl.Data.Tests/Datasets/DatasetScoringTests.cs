@@ -321,6 +321,9 @@ public sealed class DatasetScoringTests : IDisposable
 
         public List<DatasetCommit> Commits { get; } = [];
 
+        public Task DeliverAsync(DatasetManifest scores, CancellationToken cancellationToken) =>
+            throw new InvalidOperationException("These jobs have no destination.");
+
         public int? FailAt { get; set; }
 
         public Task ChunkAsync(JobChunk chunk, CancellationToken cancellationToken)

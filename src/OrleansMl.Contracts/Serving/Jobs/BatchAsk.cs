@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Connections;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
@@ -58,4 +60,9 @@ public sealed record BatchAsk
     /// </summary>
     [Id(9)]
     public TimeSpan? KeepFor { get; init; }
+
+    /// <summary>The table or bucket that also receives the results, if any.</summary>
+    [Id(10)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScoringDestination? WriteTo { get; init; }
 }

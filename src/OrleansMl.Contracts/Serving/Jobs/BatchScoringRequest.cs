@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+using OrleansMl.Contracts.Connections;
 
 namespace OrleansMl.Contracts.Serving.Jobs;
 
@@ -46,6 +48,10 @@ public sealed record BatchScoringRequest
     /// </summary>
     public TimeSpan? KeepFor { get; init; }
 
+    /// <summary>The table or bucket that also receives the results, if any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScoringDestination? WriteTo { get; init; }
+
     /// <summary>Converts from the equivalent type that earlier releases used.</summary>
     [return: NotNullIfNotNull(nameof(value))]
     public static implicit operator BatchScoringRequest?(BatchAsk? value) =>
@@ -63,6 +69,7 @@ public sealed record BatchScoringRequest
                 Output = value.Output,
                 ChunkRows = value.ChunkRows,
                 KeepFor = value.KeepFor,
+                WriteTo = value.WriteTo,
             };
 
     /// <summary>Converts to the equivalent type that earlier releases used.</summary>
@@ -82,5 +89,6 @@ public sealed record BatchScoringRequest
                 Output = value.Output,
                 ChunkRows = value.ChunkRows,
                 KeepFor = value.KeepFor,
+                WriteTo = value.WriteTo,
             };
 }

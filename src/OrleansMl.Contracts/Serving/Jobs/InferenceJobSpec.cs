@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using OrleansMl.Contracts.Artifacts;
+using OrleansMl.Contracts.Connections;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Models;
 
@@ -67,4 +69,9 @@ public sealed record InferenceJobSpec
     /// </summary>
     [Id(11)]
     public IReadOnlyList<string>? FeatureSources { get; init; }
+
+    /// <summary>The table or bucket that also receives the results, if any.</summary>
+    [Id(12)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScoringDestination? WriteTo { get; init; }
 }

@@ -15,18 +15,13 @@ internal sealed class FolderLayout
     {
         _archive = archive;
         var files = FindImages();
-        var directories = files.Select(DirectoryOf).Distinct().ToList();
-        var folders = directories.ConvertAll(path =>
-            path.Split('/', StringSplitOptions.RemoveEmptyEntries)
-        );
-
-        List<string> wrappers = [];
-        for (; IsWrapped(folders); folders = folders.ConvertAll(path => path[1..]))
-            wrappers.Add(folders[0][0]);
+        var directories = files.Select(DirectoryOf).Union(archive.ImportedFolders).ToList();
+        var (wrappers, folders) = Unwrap(directories);
         if (wrappers.Count > 0)
             Notes.Add($"read the subfolders of '{string.Join('/', wrappers)}'");
 
         var hasSplits = HasSplits(folders);
+        RequireUnchanged(wrappers.Count, hasSplits);
         var meanings = directories
             .Zip(folders)
             .ToDictionary(pair => pair.First, pair => Interpret(pair.Second, hasSplits));
@@ -51,6 +46,30 @@ internal sealed class FolderLayout
 
     private static string DirectoryOf(ArchivedFile file) =>
         file.Path[..(file.Path.LastIndexOf('/') + 1)];
+
+    private static (List<string> Wrappers, List<string[]> Folders) Unwrap(List<string> directories)
+    {
+        var folders = directories.ConvertAll(path =>
+            path.Split('/', StringSplitOptions.RemoveEmptyEntries)
+        );
+
+        List<string> wrappers = [];
+        for (; IsWrapped(folders); folders = folders.ConvertAll(path => path[1..]))
+            wrappers.Add(folders[0][0]);
+        return (wrappers, folders);
+    }
+
+    private void RequireUnchanged(int wrappers, bool hasSplits)
+    {
+        if (_archive.ImportedFolders.Count == 0)
+            return;
+
+        var before = Unwrap([.. _archive.ImportedFolders]);
+        if (before.Wrappers.Count != wrappers || HasSplits(before.Folders) != hasSplits)
+            throw new InvalidInputException(
+                $"{_archive.Name}: the new folders change which level of the paths names the classes. Store new images like the earlier ones ({ImageNames.List(_archive.ImportedFolders)}), or sync with --full."
+            );
+    }
 
     private static bool IsWrapped(List<string[]> folders)
     {

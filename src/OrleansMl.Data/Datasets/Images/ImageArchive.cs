@@ -26,6 +26,9 @@ internal sealed class ImageArchive : IDisposable
 
     public string Name { get; }
 
+    /// <inheritdoc cref="DatasetSourceFile.ImportedFolders"/>
+    public IReadOnlyList<string> ImportedFolders { get; private init; } = [];
+
     /// <summary>The name without <c>.zip</c>.</summary>
     public string Folder =>
         Name.EndsWith(".zip", StringComparison.OrdinalIgnoreCase) ? Name[..^4] : Name;
@@ -46,7 +49,10 @@ internal sealed class ImageArchive : IDisposable
             if (zip.Entries.Any(entry => OfficeFiles.IsDocumentPart(entry.FullName)))
                 return null;
 
-            var archive = new ImageArchive(file.Name, zip);
+            var archive = new ImageArchive(file.Name, zip)
+            {
+                ImportedFolders = file.ImportedFolders,
+            };
             archive.Check(new FileInfo(file.Path).Length, limits);
             zip = null;
             return archive;

@@ -76,7 +76,7 @@ internal sealed class ParquetSource : IRowSource
                 // Columns lie apart in the file: the share of the rows stands for the share of the bytes.
                 BytesRead =
                     bytesBefore + (long)(_lengths[f] * ((double)reader.RowsRead / reader.Rows));
-                yield return new SourceBatch(rows, buffer.Columns, _splits[f]);
+                yield return new SourceBatch(rows, buffer.Columns, _splits[f]) { File = file.Name };
             }
             foreach (var (column, values, first) in reader.Odd)
                 _odd[column] = _odd.TryGetValue(column, out var before)

@@ -7,6 +7,7 @@ using OrleansMl.Core.Security;
 using OrleansMl.Grains.Flows;
 using OrleansMl.Grains.Schedules;
 using OrleansMl.Services.Flows;
+using OrleansMl.Services.Scoring;
 
 namespace OrleansMl.Grains.Scoring.Schedules;
 
@@ -21,6 +22,7 @@ internal sealed class BatchScheduleGrain(
     [PersistentState("batch-schedule", GrainStorageNames.Default)]
         IPersistentState<FlowState> storage,
     ScoreStep step,
+    ScoreDelivery delivery,
     FiringServices services
 ) : FlowGrainBase(storage, services, "schedule", CatalogKinds.BatchSchedule), IBatchScheduleGrain
 {
@@ -45,6 +47,7 @@ internal sealed class BatchScheduleGrain(
                 $"Schedule '{Name}': expected at most {MaxAuthorLength} characters in the author's name, got {spec.SetBy.Length}."
             );
 
+        await delivery.RequireAsync(Name, spec.Batch.WriteTo, cancellationToken);
         await RequireSettableAsync(
             ScheduleChecks.MaxName,
             expected,

@@ -1,0 +1,51 @@
+using System.Data.Common;
+using MySqlConnector;
+using OrleansMl.Contracts.Datasets;
+
+namespace OrleansMl.Connectors.Tables;
+
+internal sealed class MySqlTables : TableDialect
+{
+    private const int MaxKeyCharacters = 765;
+
+    public override string Stage => "oml_staged_scores";
+
+    public override int MaxNameBytes => 64;
+
+    // Otherwise, the server could truncate values with only a warning, and replace a key of 0 with a generated one.
+    // This also clears NO_BACKSLASH_ESCAPES, which the driver's escaping does not expect.
+    public override string Settings => "SET sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO'";
+
+    public override bool IsMissingTable(DbException error) =>
+        error is MySqlException { ErrorCode: MySqlErrorCode.NoSuchTable };
+
+    public override string TypeOf(ColumnKind kind) =>
+        kind switch
+        {
+            ColumnKind.Integer => "bigint",
+            ColumnKind.Number => "double",
+            ColumnKind.Boolean => "boolean",
+            ColumnKind.Date => "datetime(6)",
+            ColumnKind.Vector => "json",
+            _ => "longtext CHARACTER SET utf8mb4",
+        };
+
+    public override string TextKeyType(int keyColumns) =>
+        $"varchar({MaxKeyCharacters / keyColumns}) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
+
+    public override string Lock(long id) => $"SELECT GET_LOCK('orleansml:{id}', 86400)";
+
+    // The outer join drops NOT NULL and automatic timestamps, which could replace a missing value.
+    public override string CreateStage(string table, string selection) =>
+        $"CREATE TEMPORARY TABLE {Stage} AS SELECT {selection}, {long.MaxValue} AS row_id FROM (SELECT 1) one LEFT JOIN {table} t ON FALSE LIMIT 0";
+
+    public override string AsText(TargetColumn column, string name) => $"CAST({name} AS CHAR)";
+
+    public override string Update(
+        string table,
+        string staged,
+        string match,
+        IEnumerable<string> assignments
+    ) =>
+        $"UPDATE {table} t JOIN {staged} s ON {match} SET {string.Join(", ", assignments.Select(assignment => $"t.{assignment}"))}";
+}

@@ -1,0 +1,81 @@
+using System.Data.Common;
+using System.Globalization;
+using Npgsql;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Datasets;
+
+namespace OrleansMl.Connectors.Tables;
+
+internal sealed class PostgreSqlTables : TableDialect
+{
+    public override string Stage => "pg_temp.oml_staged_scores";
+
+    public override int MaxNameBytes => 63;
+
+    public override string Settings =>
+        "SET LOCAL datestyle = ISO; SET LOCAL extra_float_digits = 3";
+
+    public override bool IsMissingTable(DbException error) =>
+        error.SqlState is PostgresErrorCodes.UndefinedTable;
+
+    public override bool IsBinary(DbDataReader columns, int ordinal) =>
+        columns.GetDataTypeName(ordinal) is "bytea";
+
+    public override string TypeOf(ColumnKind kind) =>
+        kind switch
+        {
+            ColumnKind.Integer => "bigint",
+            ColumnKind.Number => "double precision",
+            ColumnKind.Boolean => "boolean",
+            ColumnKind.Date => "timestamp",
+            ColumnKind.Vector => "real[]",
+            _ => "text",
+        };
+
+    public override string TextKeyType(int keyColumns) => "text";
+
+    public override string Lock(long id) => $"SELECT 1 FROM pg_advisory_xact_lock({id})";
+
+    public override string CreateStage(string table, string selection) =>
+        $"CREATE TEMPORARY TABLE {Stage} ON COMMIT DROP AS SELECT {selection}, 0::bigint AS row_id FROM {table} t WITH NO DATA";
+
+    public override string AsText(TargetColumn column, string name) => $"{name}::text";
+
+    // Autovacuum never analyzes temporary tables, and the join's plan depends on their size.
+    public override string Update(
+        string table,
+        string staged,
+        string match,
+        IEnumerable<string> assignments
+    ) =>
+        $"ANALYZE {Stage}; UPDATE {table} t SET {string.Join(", ", assignments)} FROM {staged} s WHERE {match}";
+
+    // COPY parses each value as the column's own type, whatever that is.
+    public override async Task StageAsync(
+        TableSession session,
+        IReadOnlyList<TargetColumn> columns,
+        IReadOnlyList<object?[]> rows
+    )
+    {
+        var connection = (NpgsqlConnection)session.Connection;
+        await using var copy = await connection.BeginTextImportAsync(
+            $"COPY {Stage} FROM STDIN (FORMAT csv)",
+            session.CancellationToken
+        );
+        foreach (var row in rows)
+            await copy.WriteAsync(
+                $"{string.Join(',', row.Select(Format))}\n".AsMemory(),
+                session.CancellationToken
+            );
+    }
+
+    private static string? Format(object? value) =>
+        value switch
+        {
+            string text => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"",
+            bool boolean => boolean ? "1" : "0",
+            byte[] bytes => $"\\x{Convert.ToHexString(bytes)}",
+            DateTime date => DatasetDates.Format(DatasetDates.Of(date)),
+            _ => Convert.ToString(value, CultureInfo.InvariantCulture),
+        };
+}

@@ -1,0 +1,123 @@
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using OrleansMl.Connectors.Sql;
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Connections;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Connections;
+using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Scoring;
+
+namespace OrleansMl.Connectors.Tables;
+
+internal sealed class TableScoreWriter(
+    SqlConnections connections,
+    ILocalArtifacts artifacts,
+    IDatasetShards shards
+) : IScoreWriter
+{
+    private const int RowsPerBatch = 2_048;
+
+    public bool Supports(ConnectionType type) =>
+        type is ConnectionType.PostgreSql or ConnectionType.MySql or ConnectionType.SqlServer;
+
+    public Task CheckAsync(
+        ResolvedConnection connection,
+        ScoringDestination destination,
+        IReadOnlyList<DatasetColumn> columns,
+        CancellationToken cancellationToken
+    ) =>
+        UseAsync(
+            connection,
+            session =>
+                new TargetTable(session, connection.Type, destination).FindColumnsAsync(columns),
+            cancellationToken
+        );
+
+    public Task WriteAsync(
+        ResolvedConnection connection,
+        ScoringDestination destination,
+        DatasetManifest scores,
+        Func<Task> requireCurrent,
+        CancellationToken cancellationToken
+    ) =>
+        UseAsync(
+            connection,
+            async session =>
+            {
+                var table = new TargetTable(session, connection.Type, destination);
+                var columns =
+                    await table.FindColumnsAsync(scores.Schema)
+                    ?? await table.CreateAsync(scores.Schema);
+                await new TableUpsert(session, table, destination, columns).RunAsync(
+                    ReadAsync(scores, columns, cancellationToken),
+                    requireCurrent
+                );
+            },
+            cancellationToken
+        );
+
+    private async Task UseAsync(
+        ResolvedConnection connection,
+        Func<TableSession, Task> action,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var opened = await connections.OpenAsync(connection, cancellationToken);
+        try
+        {
+            await action(
+                new TableSession(opened, connection.Options.TimeoutSeconds, cancellationToken)
+            );
+        }
+        catch (DbException error)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var translated = connections.Translate(connection, error);
+            throw error.IsTransient
+                ? new UnavailableException(translated.Message, translated)
+                : translated;
+        }
+    }
+
+    private async IAsyncEnumerable<object?[][]> ReadAsync(
+        DatasetManifest scores,
+        List<TargetColumn> columns,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var number = 0L;
+        foreach (var shard in scores.Shards)
+        {
+            using var file = await artifacts.AcquireAsync(shard.Artifact, cancellationToken);
+            using var batches = shards
+                .ReadRows(file.Path, scores.Schema, 0, shard.Rows)
+                .SelectMany(ToRows)
+                .Chunk(RowsPerBatch)
+                .GetEnumerator();
+            while (
+                await Task.Factory.StartNew(
+                    batches.MoveNext,
+                    cancellationToken,
+                    TaskCreationOptions.LongRunning,
+                    TaskScheduler.Default
+                )
+            )
+                yield return batches.Current;
+        }
+
+        IEnumerable<object?[]> ToRows(DatasetBatch batch) =>
+            Enumerable
+                .Range(0, batch.Rows)
+                .Select(
+                    object?[] (row) =>
+                        [
+                            .. columns.Select(
+                                (column, i) => column.GetValue(batch.Columns[i], row)
+                            ),
+                            ++number,
+                        ]
+                );
+    }
+}

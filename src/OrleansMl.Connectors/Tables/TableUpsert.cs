@@ -1,0 +1,119 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Connections;
+
+namespace OrleansMl.Connectors.Tables;
+
+/// <summary>
+/// Loads rows into a temporary table with the target's types, verifies their keys, and then updates and inserts in one transaction.
+/// Unlike the servers' own upserts, this needs no unique index, and can update a table that has other required columns.
+/// </summary>
+internal sealed class TableUpsert(
+    TableSession session,
+    TargetTable table,
+    ScoringDestination destination,
+    IReadOnlyList<TargetColumn> columns
+)
+{
+    private readonly TableDialect _dialect = table.Dialect;
+
+    // The key columns come first. Staged columns are named by position, so that no name collides with row_id.
+    private readonly List<TargetColumn> _key = [.. columns.Take(destination.Key.Count)];
+
+    private string StagedKey => List(_key, (_, i) => $"c{i}");
+
+    /// <summary>Reads <paramref name="batches"/> twice. Each row ends with its number, counted from 1.</summary>
+    public Task RunAsync(IAsyncEnumerable<object?[][]> batches, Func<Task> requireCurrent) =>
+        session.TransactAsync(async () =>
+        {
+            await session.ExecuteAsync(_dialect.Settings);
+            await session.ExecuteAsync(
+                _dialect.CreateStage(
+                    table.QuotedName,
+                    List(columns, (column, i) => $"t.{column.Name} AS c{i}")
+                )
+            );
+            await foreach (var rows in batches)
+            {
+                RequireKeys(rows);
+                await _dialect.StageAsync(session, columns, rows);
+            }
+
+            await RequireExactKeysAsync(batches);
+            if (!destination.KeepLast)
+                await RequireUniqueKeysAsync();
+
+            await table.LockAsync();
+            await MergeAsync();
+            await requireCurrent();
+        });
+
+    private static string List(
+        IEnumerable<TargetColumn> columns,
+        Func<TargetColumn, int, string> format
+    ) => string.Join(", ", columns.Select(format));
+
+    private void RequireKeys(object?[][] rows)
+    {
+        foreach (var row in rows)
+        {
+            if (Array.IndexOf(row, null, 0, _key.Count) is >= 0 and var missing)
+                throw new InvalidInputException(
+                    $"write_to.key: '{_key[missing].Source.Name}' is missing in result row {row[^1]}. No rows were written."
+                );
+        }
+    }
+
+    // Databases round decimals and times without an error, and a rounded key would identify another row.
+    private async Task RequireExactKeysAsync(IAsyncEnumerable<object?[][]> batches)
+    {
+        var selection = List(
+            _key,
+            (column, i) => column.IsBinary ? $"c{i}" : _dialect.AsText(column, $"c{i}")
+        );
+        await using var command = session.CreateCommand(
+            $"SELECT {selection} FROM {_dialect.Stage} ORDER BY row_id"
+        );
+        await using var staged = await command.ExecuteReaderAsync(session.CancellationToken);
+
+        await foreach (var row in batches.SelectMany(rows => rows))
+        {
+            await staged.ReadAsync(session.CancellationToken);
+            for (var i = 0; i < _key.Count; i++)
+            {
+                if (!TargetColumn.IsPreserved(row[i]!, staged.GetValue(i)))
+                    throw new InvalidInputException(
+                        $"write_to.key: the table's type {_key[i].Type} cannot store '{_key[i].Source.Name}' of result row {row[^1]} exactly. No rows were written."
+                    );
+            }
+        }
+    }
+
+    private async Task RequireUniqueKeysAsync()
+    {
+        var repeated = await session.QueryIntegerAsync(
+            $"SELECT MIN(last_row) FROM (SELECT MAX(row_id) AS last_row FROM {_dialect.Stage} GROUP BY {StagedKey} HAVING COUNT(*) > 1) repeated"
+        );
+        if (repeated is not null)
+            throw new InvalidInputException(
+                $"write_to.key: result row {repeated} has the same {List(_key, (column, _) => $"'{column.Source.Name}'")} as an earlier row. No rows were written. Choose a unique key, or set 'keep_last: true'."
+            );
+    }
+
+    private async Task MergeAsync()
+    {
+        var staged = destination.KeepLast
+            ? $"(SELECT * FROM (SELECT a.*, ROW_NUMBER() OVER (PARTITION BY {StagedKey} ORDER BY row_id DESC) AS age FROM {_dialect.Stage} a) ranked WHERE age = 1)"
+            : _dialect.Stage;
+        var match = string.Join(" AND ", _key.Select((column, i) => $"t.{column.Name} = s.c{i}"));
+        var assignments = columns.Select((column, i) => $"{column.Name} = s.c{i}").Skip(_key.Count);
+        await session.ExecuteAsync(_dialect.Update(table.QuotedName, staged, match, assignments));
+
+        // Even an INSERT of no rows needs the privilege, and fails on an identity column.
+        var added =
+            $"FROM {staged} s LEFT JOIN {table.QuotedName} t ON {match} WHERE t.{_key[0].Name} IS NULL";
+        if (await session.QueryIntegerAsync($"SELECT MIN(s.row_id) {added}") is not null)
+            await session.ExecuteAsync(
+                $"INSERT INTO {table.QuotedName} ({List(columns, (column, _) => column.Name)}) SELECT {List(columns, (_, i) => $"s.c{i}")} {added}"
+            );
+    }
+}

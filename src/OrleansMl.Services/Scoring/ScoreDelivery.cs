@@ -1,0 +1,110 @@
+using OrleansMl.Contracts;
+using OrleansMl.Contracts.Connections;
+using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Connections;
+using OrleansMl.Core.Operations;
+using OrleansMl.Core.Scoring;
+using OrleansMl.Services.Operations;
+
+namespace OrleansMl.Services.Scoring;
+
+/// <summary>Hands a job's results to the writer for its connection.</summary>
+public sealed class ScoreDelivery(
+    IConnections connections,
+    IEnumerable<IScoreWriter> writers,
+    IClusterUpgrade upgrade,
+    TimeProvider time
+)
+{
+    // Spreads a job's attempts over the time that a server needs to restart.
+    private static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(5);
+
+    /// <summary>Checks that a job or schedule may be stored with a destination, without contacting the server.</summary>
+    public async Task RequireAsync(
+        string owner,
+        ScoringDestination? destination,
+        CancellationToken cancellationToken
+    )
+    {
+        if (destination is null)
+            return;
+
+        ScoringDestinations.Check(
+            destination,
+            connections.Require(owner, destination.Connection, forWriting: true).Type
+        );
+
+        // An older silo would finish the job without writing anything.
+        await upgrade.RequireAsync(
+            IClusterUpgrade.Since030,
+            "Scoring jobs with 'write_to'",
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc cref="IScoreWriter.CheckAsync"/>
+    public async Task CheckAsync(
+        string job,
+        ScoringDestination destination,
+        IReadOnlyList<DatasetColumn> result,
+        CancellationToken cancellationToken
+    )
+    {
+        var (connection, writer) = await ResolveAsync(job, destination, cancellationToken);
+        var columns = ScoringDestinations.SelectColumns(destination, result);
+        await RetryableAsync(
+            writer.CheckAsync(connection, destination, columns, cancellationToken),
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc cref="IScoreWriter.WriteAsync"/>
+    public async Task WriteAsync(
+        string job,
+        ScoringDestination destination,
+        DatasetManifest scores,
+        Func<Task> requireCurrent,
+        CancellationToken cancellationToken
+    )
+    {
+        var (connection, writer) = await ResolveAsync(job, destination, cancellationToken);
+        var selected = scores with
+        {
+            Schema = ScoringDestinations.SelectColumns(destination, scores.Schema),
+        };
+        await RetryableAsync(
+            writer.WriteAsync(connection, destination, selected, requireCurrent, cancellationToken),
+            cancellationToken
+        );
+    }
+
+    // Connections report an outage as a conflict, which would end the job without another attempt.
+    private async Task RetryableAsync(Task call, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await call;
+        }
+        catch (ConflictException error)
+        {
+            await Task.Delay(OutagePause, time, cancellationToken);
+            throw new UnavailableException(error.Message, error);
+        }
+    }
+
+    private async Task<(ResolvedConnection, IScoreWriter)> ResolveAsync(
+        string job,
+        ScoringDestination destination,
+        CancellationToken cancellationToken
+    )
+    {
+        var connection = await connections.ResolveAsync(
+            job,
+            destination.Connection,
+            forWriting: true,
+            cancellationToken
+        );
+        ScoringDestinations.Check(destination, connection.Type);
+        return (connection, writers.First(writer => writer.Supports(connection.Type)));
+    }
+}

@@ -1,0 +1,195 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+using OrleansMl.Contracts;
+using OrleansMl.Core.Connections;
+using OrleansMl.Core.Connections.Buckets;
+using OrleansMl.Core.Operations;
+using OrleansMl.Storage.Artifacts;
+
+namespace OrleansMl.Storage.Buckets;
+
+internal sealed class S3Bucket(IAmazonS3 client, ResolvedConnection connection) : IBucket
+{
+    // S3 allows 10,000 parts, so an object can have about 160 GB.
+    private const int PartBytes = 16 << 20;
+
+    private readonly string _bucket = connection.Options.Bucket!;
+    private readonly string _root = BucketPaths.AsFolder(connection.Options.Prefix);
+
+    public async IAsyncEnumerable<BucketObject> ListAsync(
+        string prefix,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = _root + prefix };
+        ListObjectsV2Response page;
+        do
+        {
+            page = await CallAsync(
+                $"list '{prefix}'",
+                () => client.ListObjectsV2Async(request, cancellationToken)
+            );
+            foreach (var listed in page.S3Objects ?? [])
+                yield return new BucketObject(
+                    listed.Key[_root.Length..],
+                    listed.Size ?? 0,
+                    listed.ETag
+                );
+            request.ContinuationToken = page.NextContinuationToken;
+        } while (page.IsTruncated is true);
+    }
+
+    public Task DownloadAsync(
+        BucketObject listed,
+        Stream target,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            $"read '{listed.Key}'",
+            async () =>
+            {
+                var request = new GetObjectRequest
+                {
+                    BucketName = _bucket,
+                    Key = _root + listed.Key,
+                    EtagToMatch = listed.ETag,
+                };
+                using var response = await client.GetObjectAsync(request, cancellationToken);
+                await response.ResponseStream.CopyToAsync(target, cancellationToken);
+                return true;
+            }
+        );
+
+    public async Task UploadAsync(
+        string key,
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content,
+        CancellationToken cancellationToken
+    )
+    {
+        var action = $"write '{key}'";
+        var started = await CallAsync(
+            action,
+            () => client.InitiateMultipartUploadAsync(_bucket, _root + key, cancellationToken)
+        );
+        var upload = new CompleteMultipartUploadRequest
+        {
+            BucketName = _bucket,
+            Key = _root + key,
+            UploadId = started.UploadId,
+            PartETags = [],
+        };
+        try
+        {
+            using var part = new MemoryStream();
+            await foreach (var chunk in content.WithCancellation(cancellationToken))
+            {
+                if (part.Length >= PartBytes && !chunk.IsEmpty)
+                    upload.PartETags.Add(
+                        await CallAsync(
+                            action,
+                            () => FlushPartAsync(upload, part, cancellationToken)
+                        )
+                    );
+                await part.WriteAsync(chunk, cancellationToken);
+            }
+
+            upload.PartETags.Add(
+                await CallAsync(action, () => FlushPartAsync(upload, part, cancellationToken))
+            );
+            await CallAsync(
+                action,
+                () => client.CompleteMultipartUploadAsync(upload, cancellationToken)
+            );
+        }
+        catch
+        {
+            // The original error matters more than a failed cleanup.
+            Task abort = client.AbortMultipartUploadAsync(
+                _bucket,
+                upload.Key,
+                upload.UploadId,
+                CancellationToken.None
+            );
+            await abort.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    public void Dispose() => client.Dispose();
+
+    private async Task<PartETag> FlushPartAsync(
+        CompleteMultipartUploadRequest upload,
+        MemoryStream part,
+        CancellationToken cancellationToken
+    )
+    {
+        using var content = new MemoryStream(part.GetBuffer(), 0, (int)part.Length);
+        var number = upload.PartETags.Count + 1;
+        var request = new UploadPartRequest
+        {
+            BucketName = _bucket,
+            Key = upload.Key,
+            UploadId = upload.UploadId,
+            PartNumber = number,
+            MD5Digest = await ContentMd5.ComputeAsync(content, content.Length, cancellationToken),
+            InputStream = content,
+            UseChunkEncoding = false,
+        };
+
+        var response = await client.UploadPartAsync(request, cancellationToken);
+        part.SetLength(0);
+        return new PartETag(number, response.ETag);
+    }
+
+    private async Task<T> CallAsync<T>(string action, Func<Task<T>> call)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (Exception error)
+            when (error
+                    is AmazonServiceException
+                        or AmazonClientException
+                        or HttpRequestException
+                        or SocketException
+                        or TimeoutException
+                        or IOException
+                && !DiskSpace.IsFull(error)
+            )
+        {
+            throw Translate($"Connection '{connection}' cannot {action}", error);
+        }
+    }
+
+    // The SDK's messages quote addresses and access key IDs, so only its error codes are passed on.
+    // An outage is not an UnavailableException, which clients would retry for minutes before they show it.
+    private static Exception Translate(string failure, Exception error) =>
+        error switch
+        {
+            AmazonServiceException { StatusCode: HttpStatusCode.PreconditionFailed }
+            or AmazonServiceException { ErrorCode: "NoSuchKey" } => new UnavailableException(
+                $"{failure}: the object was changed or deleted during the import. Try again."
+            ),
+            AmazonServiceException
+            {
+                StatusCode: >= HttpStatusCode.Ambiguous
+                    and < HttpStatusCode.InternalServerError
+                    and not HttpStatusCode.TooManyRequests,
+                ErrorCode: not "RequestTimeout"
+            } rejected => new InvalidInputException(
+                $"{failure}: the server returned {(int)rejected.StatusCode} {rejected.ErrorCode}. Ask an administrator to check the connection's bucket, region, access key and permissions."
+            ),
+            AmazonServiceException { StatusCode: >= HttpStatusCode.BadRequest } failed =>
+                new ConflictException(
+                    $"{failure}: the server returned {(int)failed.StatusCode} {failed.ErrorCode}."
+                ),
+            _ => new ConflictException(
+                $"{failure}: the server is unreachable or sent no valid response ({(error as HttpRequestException)?.HttpRequestError.ToString() ?? error.GetType().Name})."
+            ),
+        };
+}

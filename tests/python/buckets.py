@@ -1,0 +1,115 @@
+"""A private SeaweedFS server on loopback, which the tests fill and inspect with pyarrow's S3 client."""
+
+import contextlib
+import json
+import secrets
+import socket
+import subprocess
+import time
+from pathlib import Path
+
+import pyarrow.fs
+import pyarrow.parquet
+import pytest
+from silos import ROOT
+
+ACCESS_KEY_ID = "oml-test-access-key"
+NO_INSTALLER = 3
+
+
+class Bucket:
+    """`files` is the folder `lake/team`, to which the connection is confined."""
+
+    def __init__(self, folder):
+        installed = subprocess.run([ROOT / "scripts/seaweedfs"], capture_output=True, text=True, check=False)
+        if installed.returncode == NO_INSTALLER:
+            pytest.skip(installed.stderr)
+        assert installed.returncode == 0, installed.stderr
+
+        self.folder = folder
+        self.secret = secrets.token_hex(16)
+        (folder / "secret").write_text(self.secret)
+        credentials = [{"accessKey": ACCESS_KEY_ID, "secretKey": self.secret}]
+        identity = {"name": "test", "credentials": credentials, "actions": ["Admin"]}
+        (folder / "s3.json").write_text(json.dumps({"identities": [identity]}))
+
+        self._ports = ports = _choose_ports()
+        self.endpoint = f"http://127.0.0.1:{ports['s3.port']}"
+        options = {
+            **ports,
+            "ip": "127.0.0.1",
+            "ip.bind": "127.0.0.1",
+            "dir": folder,
+            "master.telemetry": "false",
+            "master.peers": "none",
+            "master.electionTimeout": "500ms",
+            "master.volumeSizeLimitMB": 256,
+            "volume.max": 32,
+            "volume.minFreeSpace": "100MiB",
+            "filer.localSocket": "filer.sock",
+            "s3": "true",
+            "s3.config": "s3.json",
+            "s3.localSocket": "s3.sock",
+            "s3.port.iceberg": 0,
+        }
+        with (folder / "server.log").open("w") as log:
+            arguments = [f"-{name}={value}" for name, value in options.items()]
+            command = [installed.stdout.strip(), "-logtostderr", "server", *arguments]
+            self._process = subprocess.Popen(command, cwd=folder, stdout=log, stderr=log)
+
+        # With explicit credentials and a region, the client has nothing to look up elsewhere.
+        self._s3 = pyarrow.fs.S3FileSystem(
+            access_key=ACCESS_KEY_ID,
+            secret_key=self.secret,
+            region="us-east-1",
+            endpoint_override=self.endpoint,
+            allow_bucket_creation=True,
+        )
+        self.files = pyarrow.fs.SubTreeFileSystem("lake/team", self._s3)
+
+    def wait_until_ready(self):
+        while True:
+            assert self._process.poll() is None, (self.folder / "server.log").read_text()
+            with contextlib.suppress(OSError):
+                self._s3.create_dir("lake")
+                with self._s3.open_output_stream("lake/team-other/private.csv") as file:
+                    file.write(b"a,b\n1,2\n")
+                return
+            time.sleep(0.2)
+
+    def stop(self):
+        self._process.kill()
+        self._process.wait()
+        for name, port in self._ports.items():
+            Path(f"/tmp/seaweedfs-{name.split('.')[0]}-grpc-{port}.sock").unlink(missing_ok=True)
+
+    def settings(self, section, **overrides):
+        """The silo options that define a connection to the bucket."""
+        options = {
+            "Type": "S3",
+            "Endpoint": self.endpoint,
+            "Bucket": "lake",
+            "Prefix": "team",
+            "AccessKeyId": ACCESS_KEY_ID,
+            "Secret": f"file:{self.folder / 'secret'}",
+            **overrides,
+        }
+        return {f"{section}:{name}": value for name, value in options.items()}
+
+    def put(self, key, content):
+        with self.files.open_output_stream(key, compression=None) as file:
+            file.write(content)
+
+    def read(self, key):
+        return pyarrow.parquet.read_table(key, filesystem=self.files)
+
+
+def _choose_ports():
+    """Ports below the ephemeral range, which outgoing connections could take before the server binds them."""
+    names = [f"{part}.port{kind}" for part in ("master", "volume", "filer", "s3") for kind in ("", ".grpc")]
+    ports = set()
+    while len(ports) < len(names):
+        port = 12_000 + secrets.randbelow(2_000)
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            ports.add(port)
+    return dict(zip(names, ports, strict=True))
