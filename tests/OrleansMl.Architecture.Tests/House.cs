@@ -13,6 +13,7 @@ internal static class House
         new Dictionary<string, string[]>
         {
             ["OrleansMl.Contracts"] = [],
+            ["OrleansMl.Aspire.Hosting"] = [],
             [Platform] = [],
             ["OrleansMl.Updates"] = ["OrleansMl.Contracts"],
             ["OrleansMl.Core"] = ["OrleansMl.Contracts", "OrleansMl.Updates"],

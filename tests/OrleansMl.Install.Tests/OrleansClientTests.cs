@@ -41,6 +41,7 @@ public sealed partial class OrleansClientTests(Packages packages) : IAsyncLifeti
         );
 
         Assert.True(code == 0, output);
+        Assert.Contains("newest dataset: parcels", output);
         Assert.Contains("parcels@2 has 501 rows", output);
         Assert.Contains($"late_share of Kite: {NewestLateShare("Kite")}\n", output);
         Assert.Matches("(?s)run: (Queued|Running).*run: Succeeded", output);

@@ -105,6 +105,6 @@ internal static class ClientOptionsBinder
             _ => "an integer",
         };
 
-    private static OptionsValidationException Invalid(string message) =>
+    public static OptionsValidationException Invalid(string message) =>
         new(Options.DefaultName, typeof(OrleansMlClientOptions), [message]);
 }

@@ -12,7 +12,7 @@ internal sealed class TelemetryOptions : ICheckedOptions
 
     /// <summary>
     /// An OpenTelemetry collector's gRPC address, for example <c>http://127.0.0.1:4317</c>. By default, no telemetry is sent to a
-    /// collector.
+    /// collector. If it needs credentials, set the environment variable <c>OTEL_EXPORTER_OTLP_HEADERS</c>.
     /// </summary>
     public string? OtlpEndpoint { get; set; }
 

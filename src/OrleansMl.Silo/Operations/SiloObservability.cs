@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Console;
+using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
@@ -46,7 +47,7 @@ internal static class SiloObservability
                 if (options.Prometheus)
                     metrics.AddPrometheusExporter();
                 if (options.OtlpEndpoint is { } endpoint)
-                    metrics.AddOtlpExporter(otlp => otlp.Endpoint = new Uri(endpoint));
+                    metrics.AddOtlpExporter(otlp => SendTo(otlp, endpoint));
             });
         if (options.OtlpEndpoint is { } collector)
             telemetry.WithTracing(traces =>
@@ -56,8 +57,16 @@ internal static class SiloObservability
                     )
                     .AddSource([OwnSources, .. OrleansSources])
                     .AddAspNetCoreInstrumentation()
-                    .AddOtlpExporter(otlp => otlp.Endpoint = new Uri(collector))
+                    .AddOtlpExporter(otlp => SendTo(otlp, collector))
             );
+    }
+
+    private static void SendTo(OtlpExporterOptions exporter, string collector)
+    {
+        exporter.Endpoint = new Uri(collector);
+
+        // The exporter looks for this variable in the host's configuration, which has only the silo's own keys.
+        exporter.Headers = Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_HEADERS");
     }
 
     private static void AddLogs(ILoggingBuilder logging, SiloConfiguration configuration)

@@ -7,6 +7,7 @@ public sealed class ManualCoverageTests
     private static readonly (string Page, string Text, string Test)[] RunElsewhere =
     [
         ("docs/getting-started/install.md", "", "OrleansMl.Install.Tests"),
+        ("docs/guides/hosting/aspire.md", "dotnet ", "AspireTemplateTests"),
         ("docs/guides/clients/orleans.md", "dotnet ", "OrleansClientTests"),
         ("docs/operations/backup-and-restore.md", "with-database", "DocumentedBackupTests"),
         ("docs/guides/clients/orleans.md", "oml up", nameof(DocumentedSiloTests)),
