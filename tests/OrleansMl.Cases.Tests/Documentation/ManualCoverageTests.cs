@@ -9,6 +9,7 @@ public sealed class ManualCoverageTests
         ("docs/getting-started/install.md", "", "OrleansMl.Install.Tests"),
         ("docs/guides/hosting/aspire.md", "dotnet ", "AspireTemplateTests"),
         ("docs/guides/clients/orleans.md", "dotnet ", "OrleansClientTests"),
+        ("docs/guides/hosting/own-silo.md", "dotnet ", "OwnSiloTests"),
         ("docs/operations/backup-and-restore.md", "with-database", "DocumentedBackupTests"),
         ("docs/guides/clients/orleans.md", "oml up", nameof(DocumentedSiloTests)),
         ("docs/operations/backup-and-restore.md", "oml up", nameof(DocumentedSiloTests)),

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace OrleansMl.Install.Tests;
+
+/// <summary>One process of the application in ShopApp.cs.txt.</summary>
+internal sealed class ShopSilo : IDisposable
+{
+    public static readonly string Key = RandomNumberGenerator.GetHexString(64, lowercase: true);
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static int _portsTried;
+
+    private readonly ConcurrentQueue<string?> _log = [];
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false })
+    {
+        Timeout = Limit,
+    };
+    private readonly int _siloPort = FindFreePort();
+    private readonly Process _process;
+
+    public ShopSilo(string folder, ShopSilo? primary, params string[] settings)
+    {
+        var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key)));
+        string[] arguments =
+        [
+            "out/shop.dll",
+            "--environment=Development",
+            $"--urls={Url}",
+            $"--Silo:Port={_siloPort}",
+            $"--Silo:Gateway={FindFreePort()}",
+            $"--Silo:Primary={(primary ?? this)._siloPort}",
+            "--Logging:LogLevel:Default=Warning",
+            $"--OrleansMl:Security:ApiKeys=root:{digest}",
+            "--OrleansMl:Reports:Automatic=false",
+            .. settings,
+        ];
+
+        _process = Process.Start(
+            new ProcessStartInfo("dotnet", arguments)
+            {
+                WorkingDirectory = folder,
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        )!;
+        _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data);
+        _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data);
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+    }
+
+    public string Url { get; } = $"http://127.0.0.1:{FindFreePort()}";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    // Below the ephemeral range, so that no outgoing connection takes the port before the process binds it.
+    public static int FindFreePort()
+    {
+        while (true)
+        {
+            var port = 9_300 + Interlocked.Increment(ref _portsTried);
+            using var listener = new TcpListener(IPAddress.Loopback, port);
+            try
+            {
+                listener.Start();
+                return port;
+            }
+            catch (SocketException)
+            {
+                // In use.
+            }
+        }
+    }
+
+    /// <summary>Sends a request such as <c>GET /path</c>, and returns the status code followed by the redirect or the body.</summary>
+    public async Task<string> SendAsync(string line, bool withKey = true)
+    {
+        var parts = line.Split(' ');
+        using var request = new HttpRequestMessage(new(parts[0]), Url + parts[1]);
+        if (withKey)
+            request.Headers.Add("X-Api-Key", Key);
+
+        using var response = await _http.SendAsync(request, Cancel);
+        return $"{response.StatusCode:D} {response.Headers.Location?.OriginalString ?? await response.Content.ReadAsStringAsync(Cancel)}";
+    }
+
+    /// <summary>Repeats a request until its response contains a text.</summary>
+    public async Task<string> WaitForAsync(string line, string expected)
+    {
+        var waited = Stopwatch.StartNew();
+        while (true)
+        {
+            string response;
+            try
+            {
+                response = await SendAsync(line);
+            }
+            catch (HttpRequestException error)
+            {
+                response = error.Message;
+            }
+
+            if (response.Contains(expected, StringComparison.Ordinal))
+                return response;
+            if (_process.HasExited || waited.Elapsed > Limit)
+                Assert.Fail($"{line}: {response}\n{string.Join('\n', _log.TakeLast(100))}");
+            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, Cancel);
+        }
+    }
+
+    /// <summary>Waits for the process to exit, and returns its output.</summary>
+    public async Task<string> WaitForExitAsync()
+    {
+        await _process.WaitForExitAsync(Cancel).WaitAsync(Limit, Cancel);
+        return string.Join('\n', _log);
+    }
+
+    public void Kill()
+    {
+        _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
+    }
+
+    public void Dispose()
+    {
+        Kill();
+        _process.Dispose();
+        _http.Dispose();
+    }
+}
