@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Protobuf;
+using static Google.Protobuf.WireFormat;
 
 namespace OrleansMl.Core.Graphs;
 
@@ -121,13 +122,13 @@ internal sealed class OnnxStructure
             throw new InvalidDataException("its subgraphs are nested too deeply.");
 
         var copy = new MemoryStream();
-        ProtobufFields.Walk(
+        ProtobufStreamReader.Walk(
             _file,
             end,
             (field, wire, fieldEnd) =>
             {
                 Count(field is > 0 and <= MaxKnownField ? FieldBytes : LargeObjectBytes);
-                if (wire is ProtobufWire.Bytes)
+                if (wire is WireType.LengthDelimited)
                     CopyBytes(message, field, fieldEnd, depth, copy);
                 else
                     CopyNumber(field, wire, fieldEnd, copy);
@@ -136,13 +137,12 @@ internal sealed class OnnxStructure
         return copy;
     }
 
-    private void CopyNumber(int field, ProtobufWire wire, long end, MemoryStream copy)
+    private void CopyNumber(int field, WireType wire, long end, MemoryStream copy)
     {
-        ProtobufFields.WriteKey(copy, field, wire);
-        if (wire is ProtobufWire.Varint)
-            ProtobufFields.WriteVarint(copy, (ulong)ProtobufFields.ReadVarint(_file));
+        if (wire is WireType.Varint)
+            copy.Write(ProtobufWriter.Integer(field, ProtobufStreamReader.ReadVarint(_file)));
         else
-            copy.Write(ReadUntil(end));
+            copy.Write([.. ProtobufWriter.Tag(field, wire), .. ReadUntil(end)]);
     }
 
     private void CopyBytes(Message parent, int field, long end, int depth, MemoryStream copy)
@@ -152,7 +152,7 @@ internal sealed class OnnxStructure
         {
             Count(LargeObjectBytes);
             var reference = new StoredData(_file.Position, length, Type: null).ToEntry();
-            ProtobufFields.Write(
+            ProtobufWriter.Write(
                 copy,
                 TensorProto.ExternalDataFieldNumber,
                 reference.ToByteArray()
@@ -174,7 +174,7 @@ internal sealed class OnnxStructure
             )
                 throw new InvalidDataException("a tensor has an invalid external data entry.");
 
-            ProtobufFields.Write(copy, field, inner.GetBuffer().AsSpan(0, (int)inner.Length));
+            ProtobufWriter.Write(copy, field, inner.GetBuffer().AsSpan(0, (int)inner.Length));
         }
         else
         {
@@ -182,7 +182,7 @@ internal sealed class OnnxStructure
             var bytes = ReadUntil(end);
             if (PackedSizeOf(parent, field) is > 0 and var size)
                 Count(Math.Max(0, ((long)bytes.Count(part => part < 0x80) * size) - length));
-            ProtobufFields.Write(copy, field, bytes);
+            ProtobufWriter.Write(copy, field, bytes);
         }
     }
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using OrleansMl.Core.Graphs.Ir;
-using OrleansMl.Core.Models;
+using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Core.Graphs;
 
@@ -99,7 +99,7 @@ public static class OnnxWriter
                     + Length,
                 stream =>
                 {
-                    ProtobufFields.WriteHead(stream, field, Length);
+                    stream.Write(ProtobufWriter.Head(field, Length));
                     Write(stream);
                 }
             );

@@ -1,3 +1,6 @@
+using OrleansMl.Core.Protobuf;
+using static Google.Protobuf.WireFormat;
+
 namespace OrleansMl.Core.Models;
 
 /// <summary>
@@ -19,20 +22,20 @@ internal static class OnnxInitializerReader
     public static List<OnnxInitializer> Read(Stream stream)
     {
         var found = new List<OnnxInitializer>();
-        ProtobufFields.Walk(
+        ProtobufStreamReader.Walk(
             stream,
             stream.Length,
             (field, wire, graphEnd) =>
             {
-                if (field == ModelGraph && wire is ProtobufWire.Bytes)
-                    ProtobufFields.Walk(
+                if (field == ModelGraph && wire is WireType.LengthDelimited)
+                    ProtobufStreamReader.Walk(
                         stream,
                         graphEnd,
                         (inner, innerWire, end) =>
                         {
                             if (
                                 inner == GraphInitializer
-                                && innerWire is ProtobufWire.Bytes
+                                && innerWire is WireType.LengthDelimited
                                 && ReadTensor(stream, end) is { } tensor
                             )
                                 found.Add(tensor);
@@ -49,29 +52,29 @@ internal static class OnnxInitializerReader
         var (name, type) = ("", 0L);
         var shape = new List<long>();
         (long Offset, long Bytes)? data = null;
-        ProtobufFields.Walk(
+        ProtobufStreamReader.Walk(
             stream,
             tensorEnd,
             (field, wire, end) =>
             {
                 switch (field, wire)
                 {
-                    case (TensorDims, ProtobufWire.Varint):
-                        shape.Add(ProtobufFields.ReadVarint(stream));
+                    case (TensorDims, WireType.Varint):
+                        shape.Add(ProtobufStreamReader.ReadVarint(stream));
                         break;
-                    case (TensorDims, ProtobufWire.Bytes):
+                    case (TensorDims, WireType.LengthDelimited):
                         while (stream.Position < end)
-                            shape.Add(ProtobufFields.ReadVarint(stream));
+                            shape.Add(ProtobufStreamReader.ReadVarint(stream));
                         break;
-                    case (TensorType, ProtobufWire.Varint):
-                        type = ProtobufFields.ReadVarint(stream);
+                    case (TensorType, WireType.Varint):
+                        type = ProtobufStreamReader.ReadVarint(stream);
                         break;
-                    case (TensorName, ProtobufWire.Bytes)
+                    case (TensorName, WireType.LengthDelimited)
                         when end - stream.Position <= MostNameBytes:
-                        name = ProtobufFields.ReadText(stream, end);
+                        name = ProtobufStreamReader.ReadText(stream, end);
                         break;
                     // Packed floats are the same bytes as raw ones.
-                    case (TensorFloats or TensorRawData, ProtobufWire.Bytes)
+                    case (TensorFloats or TensorRawData, WireType.LengthDelimited)
                         when end > stream.Position:
                         data = (stream.Position, end - stream.Position);
                         break;

@@ -1,4 +1,5 @@
-using System.Text;
+using OrleansMl.Core.Protobuf;
+using static Google.Protobuf.WireFormat;
 
 namespace OrleansMl.Core.Models;
 
@@ -14,23 +15,23 @@ public static class OnnxMetadata
     public static string? Find(Stream stream, string key)
     {
         string? found = null;
-        ProtobufFields.Walk(
+        ProtobufStreamReader.Walk(
             stream,
             stream.Length,
             (field, wire, entryEnd) =>
             {
-                if (field != ModelMetadata || wire is not ProtobufWire.Bytes)
+                if (field != ModelMetadata || wire is not WireType.LengthDelimited)
                     return;
                 var (name, value) = ("", (Begin: 0L, End: 0L));
-                ProtobufFields.Walk(
+                ProtobufStreamReader.Walk(
                     stream,
                     entryEnd,
                     (inner, innerWire, end) =>
                     {
-                        if (innerWire is not ProtobufWire.Bytes)
+                        if (innerWire is not WireType.LengthDelimited)
                             return;
                         if (inner == EntryKey)
-                            name = ProtobufFields.ReadText(stream, end);
+                            name = ProtobufStreamReader.ReadText(stream, end);
                         else if (inner == EntryValue)
                             value = (stream.Position, end);
                     }
@@ -38,7 +39,7 @@ public static class OnnxMetadata
                 if (name != key)
                     return;
                 stream.Position = value.Begin;
-                found = ProtobufFields.ReadText(stream, value.End);
+                found = ProtobufStreamReader.ReadText(stream, value.End);
             }
         );
         return found;
@@ -47,10 +48,11 @@ public static class OnnxMetadata
     /// <summary>Adds a text at the file's end, where a protocol buffer takes further entries of a list.</summary>
     public static void Add(Stream stream, string key, string value)
     {
-        using var entry = new MemoryStream();
-        ProtobufFields.Write(entry, EntryKey, Encoding.UTF8.GetBytes(key));
-        ProtobufFields.Write(entry, EntryValue, Encoding.UTF8.GetBytes(value));
         stream.Position = stream.Length;
-        ProtobufFields.Write(stream, ModelMetadata, entry.GetBuffer().AsSpan(0, (int)entry.Length));
+        ProtobufWriter.Write(
+            stream,
+            ModelMetadata,
+            [.. ProtobufWriter.Text(EntryKey, key), .. ProtobufWriter.Text(EntryValue, value)]
+        );
     }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -45,7 +46,7 @@ internal static class ExternalData
                 found.Add(tensor);
             return;
         }
-        var fields = new ProtoFields(content);
+        var fields = new ProtobufReader(content);
         while (fields.Read())
         {
             var child = OnnxFields.Child(message, fields.Field);

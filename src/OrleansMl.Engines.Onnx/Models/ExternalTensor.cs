@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -21,7 +22,7 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
         long? length = null;
         var type = 0UL;
         var dimensions = new List<long>();
-        var fields = new ProtoFields(tensor);
+        var fields = new ProtobufReader(tensor);
         while (fields.Read())
         {
             switch (fields.Field)
@@ -58,7 +59,7 @@ internal sealed record ExternalTensor(string Name, string Location, long Offset,
     private static (string Key, string Value) Entry(ReadOnlySpan<byte> entry)
     {
         var (key, value) = ("", "");
-        var fields = new ProtoFields(entry);
+        var fields = new ProtobufReader(entry);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.EntryKey)

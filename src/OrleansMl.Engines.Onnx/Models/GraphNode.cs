@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -61,7 +62,7 @@ internal sealed class GraphNode
     public static GraphNode Read(ReadOnlySpan<byte> message)
     {
         var node = new GraphNode();
-        var fields = new ProtoFields(message);
+        var fields = new ProtobufReader(message);
         while (fields.Read())
         {
             switch (fields.Field)
@@ -88,7 +89,7 @@ internal sealed class GraphNode
     {
         var name = "";
         var integers = new List<long>();
-        var fields = new ProtoFields(message);
+        var fields = new ProtobufReader(message);
         while (fields.Read())
         {
             switch (fields.Field)

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansMl.Core.Protobuf;
 using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Engines.Onnx.Models;
@@ -92,7 +93,7 @@ internal sealed class GraphOutline
     public static GraphOutline Read(ReadOnlySpan<byte> model)
     {
         var outline = new GraphOutline();
-        var fields = new ProtoFields(model);
+        var fields = new ProtobufReader(model);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.ModelGraph && fields.HasContent)
@@ -125,9 +126,9 @@ internal sealed class GraphOutline
 
     private void ReadOpset(ReadOnlySpan<byte> opset)
     {
-        var domain = ProtoFields.FindText(opset, OnnxFields.OpsetDomain);
+        var domain = ProtobufReader.FindText(opset, OnnxFields.OpsetDomain);
         _importsMlOperators |= domain == "ai.onnx.ml";
-        var fields = new ProtoFields(opset);
+        var fields = new ProtobufReader(opset);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.OpsetVersion && domain is "" or "ai.onnx")
@@ -137,7 +138,7 @@ internal sealed class GraphOutline
 
     private void ReadGraph(ReadOnlySpan<byte> graph)
     {
-        var fields = new ProtoFields(graph);
+        var fields = new ProtobufReader(graph);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.GraphNode)
@@ -152,11 +153,11 @@ internal sealed class GraphOutline
     private void ReadInput(ReadOnlySpan<byte> value)
     {
         ReadValue(value, _inputs);
-        var type = ProtoFields.Find(
-            ProtoFields.Find(value, OnnxFields.ValueType),
+        var type = ProtobufReader.Find(
+            ProtobufReader.Find(value, OnnxFields.ValueType),
             OnnxFields.TypeTensor
         );
-        var fields = new ProtoFields(type);
+        var fields = new ProtobufReader(type);
         while (fields.Read())
             HasDoubleInputs |=
                 fields is { Field: OnnxFields.TensorTypeElement, Number: DoubleType };
@@ -164,7 +165,7 @@ internal sealed class GraphOutline
 
     private void ReadValue(ReadOnlySpan<byte> value, List<string> names)
     {
-        names.Add(ProtoFields.FindText(value, OnnxFields.ValueName));
+        names.Add(ProtobufReader.FindText(value, OnnxFields.ValueName));
         if (Shaped(value) is { } name)
             _shaped.Add(name);
     }
@@ -174,7 +175,7 @@ internal sealed class GraphOutline
     {
         string? name = null;
         var isShaped = false;
-        var fields = new ProtoFields(value);
+        var fields = new ProtobufReader(value);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.ValueName)
@@ -187,12 +188,12 @@ internal sealed class GraphOutline
 
     private static bool Has(ReadOnlySpan<byte> message, int field, int inner)
     {
-        var fields = new ProtoFields(message);
+        var fields = new ProtobufReader(message);
         while (fields.Read())
         {
             if (fields.Field != field || !fields.HasContent)
                 continue;
-            var inside = new ProtoFields(fields.Content);
+            var inside = new ProtobufReader(fields.Content);
             while (inside.Read())
             {
                 if (inside.Field == inner)

@@ -1,4 +1,5 @@
-using static OrleansMl.Engines.Onnx.Models.ProtoWriter;
+using OrleansMl.Core.Protobuf;
+using static OrleansMl.Core.Protobuf.ProtobufWriter;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -45,7 +46,7 @@ internal sealed class GraphRewrite
     {
         using var output = new FileStream(target, FileMode.CreateNew, FileAccess.Write);
         var nodes = 0;
-        var fields = new ProtoFields(model);
+        var fields = new ProtobufReader(model);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.ModelGraph && fields.HasContent)
@@ -83,7 +84,7 @@ internal sealed class GraphRewrite
     {
         // The graph's length precedes it, and its weights are not copied into memory.
         List<FilePiece> pieces = [];
-        var fields = new ProtoFields(graph);
+        var fields = new ProtobufReader(graph);
         while (fields.Read())
         {
             var replacement = fields.Field switch
@@ -108,7 +109,7 @@ internal sealed class GraphRewrite
 
     private bool IsDictionary(ReadOnlySpan<byte> value)
     {
-        var name = ProtoFields.FindText(value, OnnxFields.ValueName);
+        var name = ProtobufReader.FindText(value, OnnxFields.ValueName);
         return ZipMaps.Any(zipMap => zipMap.Name == name);
     }
 
@@ -158,7 +159,7 @@ internal sealed class GraphRewrite
 
     private byte[]? RewriteOutput(ReadOnlySpan<byte> value, bool keepZipMaps)
     {
-        var name = ProtoFields.FindText(value, OnnxFields.ValueName);
+        var name = ProtobufReader.FindText(value, OnnxFields.ValueName);
         if (ZipMaps.FirstOrDefault(output => output.Name == name) is not { Node: var node } zipMap)
             return null;
 
@@ -220,13 +221,14 @@ internal sealed class GraphRewrite
     private static List<byte> Without(ReadOnlySpan<byte> node, string? attribute)
     {
         List<byte> kept = [];
-        var fields = new ProtoFields(node);
+        var fields = new ProtobufReader(node);
         while (fields.Read())
         {
             var isDropped = attribute is null
                 ? fields.Field == OnnxFields.NodeInput
                 : fields.Field == OnnxFields.NodeAttribute
-                    && ProtoFields.FindText(fields.Content, OnnxFields.AttributeName) == attribute;
+                    && ProtobufReader.FindText(fields.Content, OnnxFields.AttributeName)
+                        == attribute;
             if (!isDropped)
                 kept.AddRange(node[fields.Start..fields.End]);
         }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using OrleansMl.Contracts.Models;
+using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -77,12 +78,12 @@ internal static class GraphTask
 
     private static List<string> FindList(ReadOnlySpan<byte> model, string name)
     {
-        var graph = new ProtoFields(ProtoFields.Find(model, OnnxFields.ModelGraph));
+        var graph = new ProtobufReader(ProtobufReader.Find(model, OnnxFields.ModelGraph));
         while (graph.Read())
         {
             if (
                 graph.Field == OnnxFields.GraphInitializer
-                && ProtoFields.FindText(graph.Content, OnnxFields.TensorName) == name
+                && ProtobufReader.FindText(graph.Content, OnnxFields.TensorName) == name
             )
                 return ReadList(graph.Content);
         }
@@ -95,7 +96,7 @@ internal static class GraphTask
         List<long> integers = [];
         var type = 0UL;
         ReadOnlySpan<byte> raw = [];
-        var fields = new ProtoFields(tensor);
+        var fields = new ProtobufReader(tensor);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.TensorType)

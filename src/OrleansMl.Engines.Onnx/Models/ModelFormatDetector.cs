@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
+using OrleansMl.Core.Protobuf;
 
 namespace OrleansMl.Engines.Onnx.Models;
 
@@ -150,7 +151,7 @@ internal static class ModelFormatDetector
         var numbers = new HashSet<int>();
         try
         {
-            var fields = new ProtoFields(file);
+            var fields = new ProtobufReader(file);
             while (fields.Read())
             {
                 numbers.Add(fields.Field);

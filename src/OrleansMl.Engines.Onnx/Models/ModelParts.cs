@@ -1,4 +1,5 @@
 using OrleansMl.Contracts;
+using OrleansMl.Core.Protobuf;
 using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Engines.Onnx.Models;
@@ -98,7 +99,7 @@ internal sealed class ModelParts
         if (message is OnnxMessage.Tensor)
             return Inline(content, offset);
         var pieces = new List<FilePiece>();
-        var fields = new ProtoFields(content);
+        var fields = new ProtobufReader(content);
         while (fields.Read())
         {
             var child = fields.HasContent
@@ -122,7 +123,7 @@ internal sealed class ModelParts
         if (ExternalTensor.Read(content) is not { } tensor)
             return [new FilePiece(null, offset, content.Length, null)];
         var pieces = new List<FilePiece>();
-        var fields = new ProtoFields(content);
+        var fields = new ProtobufReader(content);
         while (fields.Read())
         {
             if (
@@ -154,7 +155,7 @@ internal sealed class ModelParts
     // The key and length before a field's content.
     private static FilePiece Head(int field, long length)
     {
-        var bytes = ProtoWriter.Head(field, length);
+        var bytes = ProtobufWriter.Head(field, length);
         return new FilePiece(null, 0, bytes.Length, bytes);
     }
 

@@ -1,5 +1,6 @@
+using OrleansMl.Core.Protobuf;
 using OrleansMl.Engines.Onnx.Models;
-using static OrleansMl.Engines.Onnx.Models.ProtoWriter;
+using static OrleansMl.Core.Protobuf.ProtobufWriter;
 
 namespace OrleansMl.Engines.Onnx.Scores;
 
@@ -25,7 +26,7 @@ internal sealed class ModelGraph
     {
         _model = model;
         Outline = GraphOutline.Read(model);
-        var fields = new ProtoFields(model);
+        var fields = new ProtobufReader(model);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.ModelGraph)
@@ -115,14 +116,15 @@ internal sealed class ModelGraph
 
     private void ReadGraph(ReadOnlySpan<byte> graph, int offset)
     {
-        var fields = new ProtoFields(graph);
+        var fields = new ProtobufReader(graph);
         while (fields.Read())
         {
             var content = (offset + fields.End - fields.Content.Length)..(offset + fields.End);
             if (fields.Field == OnnxFields.GraphNode)
                 _nodes[Outline.Nodes[_nodes.Count]] = content;
             else if (fields.Field == OnnxFields.GraphInitializer)
-                _constants[ProtoFields.FindText(fields.Content, OnnxFields.TensorName)] = content;
+                _constants[ProtobufReader.FindText(fields.Content, OnnxFields.TensorName)] =
+                    content;
             else if (fields.Field == OnnxFields.GraphInput)
                 _inputs.Add(content);
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansMl.Core.Protobuf;
 using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Scores;
@@ -15,7 +16,7 @@ internal sealed class NodeAttributes
 
     public NodeAttributes(ReadOnlySpan<byte> node)
     {
-        var fields = new ProtoFields(node);
+        var fields = new ProtobufReader(node);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.NodeAttribute)
@@ -39,7 +40,7 @@ internal sealed class NodeAttributes
         List<double> numbers = [];
         List<long> integers = [];
         List<string> strings = [];
-        var fields = new ProtoFields(attribute);
+        var fields = new ProtobufReader(attribute);
         while (fields.Read())
         {
             if (fields.Field is FloatField or FloatsField)
@@ -55,7 +56,7 @@ internal sealed class NodeAttributes
                 numbers.AddRange(NumericTensor.Read(fields.Content).Values);
         }
 
-        var name = ProtoFields.FindText(attribute, OnnxFields.AttributeName);
+        var name = ProtobufReader.FindText(attribute, OnnxFields.AttributeName);
         _numbers[name] = [.. numbers, .. integers.Select(value => (double)value)];
         _strings[name] = [.. strings];
     }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using OrleansMl.Core.Protobuf;
 using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Scores;
@@ -19,7 +20,7 @@ internal sealed record NumericTensor(IReadOnlyList<long> Shape, double[] Values)
         List<long> integers = [];
         List<double> values = [];
         var type = 0UL;
-        var fields = new ProtoFields(message);
+        var fields = new ProtobufReader(message);
         while (fields.Read())
         {
             if (fields.Field == OnnxFields.TensorDimensions)
@@ -36,7 +37,7 @@ internal sealed record NumericTensor(IReadOnlyList<long> Shape, double[] Values)
                 );
         }
 
-        var raw = ProtoFields.Find(message, OnnxFields.TensorRawData);
+        var raw = ProtobufReader.Find(message, OnnxFields.TensorRawData);
         if (type == FloatType)
             AddFloats(values, raw);
         else if (type == DoubleType)
@@ -51,7 +52,7 @@ internal sealed record NumericTensor(IReadOnlyList<long> Shape, double[] Values)
     /// <summary>Returns the bytes of a repeated fixed-size field, packed or not.</summary>
     public static ReadOnlySpan<byte> Payload(
         ReadOnlySpan<byte> message,
-        ProtoFields field,
+        ProtobufReader field,
         int size
     ) => field.HasContent ? field.Content : message[(field.End - size)..field.End];
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Protobuf;
 using OrleansMl.Engines.Onnx.Models;
 
 namespace OrleansMl.Engines.Onnx.Tests.Serving;
@@ -46,7 +47,7 @@ internal static class TensorFiles
         var data = new List<byte>();
         var type = 0UL;
         Span<byte> length = stackalloc byte[sizeof(uint)];
-        var fields = new ProtoFields(file);
+        var fields = new ProtobufReader(file);
         while (fields.Read())
         {
             switch (fields.Field)

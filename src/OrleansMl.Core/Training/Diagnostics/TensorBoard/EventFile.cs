@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
+using static OrleansMl.Core.Protobuf.ProtobufWriter;
 
 namespace OrleansMl.Core.Training.Diagnostics.TensorBoard;
 
@@ -16,7 +17,7 @@ internal sealed class EventFile
     public EventFile(DateTimeOffset start)
     {
         _start = start.ToUnixTimeMilliseconds() / 1000.0;
-        Write(Event(0, 0).AddString(3, "brain.Event:2"));
+        WriteEvent(0, 0, Text(3, "brain.Event:2"));
     }
 
     /// <summary>The file's content.</summary>
@@ -24,59 +25,55 @@ internal sealed class EventFile
 
     /// <summary>Adds a point of a curve.</summary>
     public void AddScalar(string tag, long step, double seconds, double value) =>
-        WriteSummary(
-            step,
-            seconds,
-            new ProtobufMessage().AddString(1, tag).AddFloat(2, (float)value)
-        );
+        WriteSummary(step, seconds, [.. Text(1, tag), .. Fixed32(2, (float)value)]);
 
     /// <summary>Adds a distribution.</summary>
     public void AddHistogram(string tag, long step, double seconds, Histogram histogram)
     {
-        var message = new ProtobufMessage()
-            .AddDouble(1, histogram.Minimum)
-            .AddDouble(2, histogram.Maximum)
-            .AddDouble(3, Math.Round(histogram.Counts.Sum(count => (double)count)))
-            .AddDouble(4, histogram.Sum)
-            .AddDouble(5, histogram.SumOfSquares);
+        List<byte> message =
+        [
+            .. Fixed64(1, histogram.Minimum),
+            .. Fixed64(2, histogram.Maximum),
+            .. Fixed64(3, Math.Round(histogram.Counts.Sum(count => (double)count))),
+            .. Fixed64(4, histogram.Sum),
+            .. Fixed64(5, histogram.SumOfSquares),
+        ];
 
         var width = ((double)histogram.Maximum - histogram.Minimum) / histogram.Counts.Length;
         foreach (var (bin, count) in histogram.Counts.Index())
-            message.AddDouble(6, histogram.Minimum + ((bin + 1) * width)).AddDouble(7, count);
-        WriteSummary(step, seconds, new ProtobufMessage().AddString(1, tag).AddMessage(5, message));
+        {
+            message.AddRange(Fixed64(6, histogram.Minimum + ((bin + 1) * width)));
+            message.AddRange(Fixed64(7, count));
+        }
+        WriteSummary(step, seconds, [.. Text(1, tag), .. Message(5, [.. message])]);
     }
 
     /// <summary>Adds the model's graph.</summary>
     public void AddGraph(IReadOnlyList<GraphNode> nodes)
     {
-        var graph = new ProtobufMessage();
-        foreach (var node in nodes)
-        {
-            var message = new ProtobufMessage()
-                .AddString(1, ScopedName(node.Name))
-                .AddString(2, node.Type);
-            foreach (var input in node.Inputs)
-                message.AddString(3, ScopedName(input));
-            graph.AddMessage(1, message);
-        }
-        Write(Event(0, 0).AddMessage(4, graph));
+        WriteEvent(0, 0, Message(4, [.. nodes.SelectMany(node => Message(1, Encode(node)))]));
+
+        static byte[] Encode(GraphNode node) =>
+            [
+                .. Text(1, ScopedName(node.Name)),
+                .. Text(2, node.Type),
+                .. node.Inputs.SelectMany(input => Text(3, ScopedName(input))),
+            ];
 
         // TensorBoard groups nodes by the path in their names.
         static string ScopedName(string name) => name.Replace('.', '/');
     }
 
-    private ProtobufMessage Event(long step, double seconds) =>
-        new ProtobufMessage().AddDouble(1, _start + seconds).AddInteger(2, step);
+    private void WriteSummary(long step, double seconds, byte[] value) =>
+        WriteEvent(step, seconds, Message(5, Message(1, value)));
 
-    private void WriteSummary(long step, double seconds, ProtobufMessage value) =>
-        Write(Event(step, seconds).AddMessage(5, new ProtobufMessage().AddMessage(1, value)));
-
-    private void Write(ProtobufMessage message)
+    private void WriteEvent(long step, double seconds, byte[] content)
     {
+        byte[] message = [.. Fixed64(1, _start + seconds), .. Integer(2, step), .. content];
         Span<byte> length = stackalloc byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(length, message.Bytes.Length);
+        BinaryPrimitives.WriteInt64LittleEndian(length, message.Length);
         WriteWithChecksum(length);
-        WriteWithChecksum(message.Bytes);
+        WriteWithChecksum(message);
     }
 
     private void WriteWithChecksum(ReadOnlySpan<byte> bytes)

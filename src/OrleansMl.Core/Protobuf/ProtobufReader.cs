@@ -1,7 +1,7 @@
-namespace OrleansMl.Engines.Onnx.Models;
+namespace OrleansMl.Core.Protobuf;
 
-/// <summary>Reads the fields of a protobuf message one after another.</summary>
-internal ref struct ProtoFields(ReadOnlySpan<byte> message)
+/// <summary>Reads the fields of a protobuf message in memory, without copying their content.</summary>
+public ref struct ProtobufReader(ReadOnlySpan<byte> message)
 {
     private readonly ReadOnlySpan<byte> _message = message;
     private int _at;
@@ -9,10 +9,10 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     /// <summary>The field's number.</summary>
     public int Field { get; private set; }
 
-    /// <summary>Its value, where it is a number.</summary>
+    /// <summary>The value of a varint field.</summary>
     public ulong Number { get; private set; }
 
-    /// <summary>Its content, where it is a text, bytes, a message or packed numbers.</summary>
+    /// <summary>The content of a string, bytes, message or packed field.</summary>
     public ReadOnlySpan<byte> Content { get; private set; }
 
     /// <summary>Whether it has a <see cref="Content"/>.</summary>
@@ -21,13 +21,13 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     /// <summary>Where the field begins in the message, its key included.</summary>
     public int Start { get; private set; }
 
-    /// <summary>Where it ends.</summary>
+    /// <summary>The offset after the field.</summary>
     public readonly int End => _at;
 
     /// <summary>Returns the content of a message's field; empty if it is absent.</summary>
     public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> message, int field)
     {
-        var fields = new ProtoFields(message);
+        var fields = new ProtobufReader(message);
         while (fields.Read())
         {
             if (fields.Field == field)
@@ -40,8 +40,8 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
     public static string FindText(ReadOnlySpan<byte> message, int field) =>
         System.Text.Encoding.UTF8.GetString(Find(message, field));
 
-    /// <summary>Goes to the next field.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no message.</exception>
+    /// <summary>Advances to the next field.</summary>
+    /// <exception cref="InvalidDataException">The message is malformed.</exception>
     public bool Read()
     {
         if (_at >= _message.Length)
@@ -71,17 +71,17 @@ internal ref struct ProtoFields(ReadOnlySpan<byte> message)
         return true;
     }
 
-    /// <summary>Adds the whole numbers of a repeated field, packed or not.</summary>
-    public readonly void AddTo(ICollection<long> numbers, int most)
+    /// <summary>Adds the integers of a repeated field, packed or not.</summary>
+    public readonly void AddTo(ICollection<long> numbers, int limit)
     {
         if (!HasContent)
         {
-            if (numbers.Count < most)
+            if (numbers.Count < limit)
                 numbers.Add((long)Number);
             return;
         }
-        var packed = new ProtoFields(Content);
-        while (packed._at < packed._message.Length && numbers.Count < most)
+        var packed = new ProtobufReader(Content);
+        while (packed._at < packed._message.Length && numbers.Count < limit)
             numbers.Add((long)packed.ReadVarint());
     }
 
