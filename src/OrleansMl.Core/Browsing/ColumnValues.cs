@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Browsing;
 
@@ -60,17 +61,7 @@ internal sealed class ColumnValues(DatasetColumn column)
         Sorted[Math.Clamp((int)Math.Ceiling(fraction * Count) - 1, 0, (int)Count - 1)];
 
     /// <summary>Counts the numbers that are less than a limit.</summary>
-    public int CountBelow(double limit)
-    {
-        var sorted = Sorted;
-        var (low, high) = (0, sorted.Length);
-        while (low < high)
-        {
-            var middle = low + ((high - low) / 2);
-            (low, high) = sorted[middle] < limit ? (middle + 1, high) : (low, middle);
-        }
-        return low;
-    }
+    public int CountBelow(double limit) => OrderStatistics.CountBelow(Sorted, limit);
 
     /// <summary>Returns the different numbers in ascending order, but no more than a limit.</summary>
     public List<double> Distinct(int limit)

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving;
 
 namespace OrleansMl.Core.Quantization;
@@ -31,8 +32,8 @@ public static class SpeedComparison
             rounds.Add((Time(first, rounds.Count), Time(second, rounds.Count)));
 
         return (
-            rounds.Select(round => round.First).Order().ElementAt(rounds.Count / 2),
-            rounds.Select(round => round.Second).Order().ElementAt(rounds.Count / 2)
+            OrderStatistics.Quantile(rounds.ConvertAll(round => round.First), 0.5),
+            OrderStatistics.Quantile(rounds.ConvertAll(round => round.Second), 0.5)
         );
 
         double Time(IInferenceSession session, int round)

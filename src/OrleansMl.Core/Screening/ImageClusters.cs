@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Screening;
@@ -80,10 +81,10 @@ internal sealed class ImageClusters
             .. sample[0]
                 .Select(
                     (_, cell) =>
-                        sample
-                            .Select(thumbnail => thumbnail[cell])
-                            .Order()
-                            .ElementAt((int)(quantile * sample.Length))
+                        OrderStatistics.Quantile(
+                            Array.ConvertAll(sample, thumbnail => thumbnail[cell]),
+                            quantile
+                        )
                 ),
         ];
 

@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Screening;
 
@@ -156,12 +157,7 @@ public sealed class LabelNoiseModel
                 probabilities
             );
 
-        TensorPrimitives.Subtract(
-            probabilities,
-            TensorPrimitives.Max(probabilities),
-            probabilities
-        );
-        TensorPrimitives.SoftMax(probabilities, probabilities);
+        Logits.VectorizedSoftmax(probabilities, probabilities);
     }
 
     private ReadOnlySpan<float> Logs(int source, int row) =>

@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
@@ -49,8 +50,8 @@ internal sealed record ColumnAspects(
                     double.IsNaN(value)
                         ? 0.5
                         : (
-                            RowSample.UpTo(sorted, value)
-                            + RowSample.UpTo(sorted, Math.BitDecrement(value))
+                            OrderStatistics.CountAtMost(sorted, value)
+                            + OrderStatistics.CountAtMost(sorted, Math.BitDecrement(value))
                         ) / (2.0 * Math.Max(1, sorted.Length))
             );
             Add(ranks);

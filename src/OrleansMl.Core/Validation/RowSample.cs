@@ -60,16 +60,4 @@ internal sealed class RowSample
                 )
                 .OfType<string>(),
         ];
-
-    /// <summary>How many of some sorted numbers are at most a bound.</summary>
-    public static int UpTo(double[] sorted, double bound)
-    {
-        var (low, high) = (0, sorted.Length);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            (low, high) = sorted[middle] <= bound ? (middle + 1, high) : (low, middle);
-        }
-        return low;
-    }
 }

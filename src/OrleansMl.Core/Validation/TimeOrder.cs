@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
@@ -20,8 +21,8 @@ internal static class TimeOrder
         var ranks = sample[column]
             .Where(value => !double.IsNaN(value))
             .Select(value =>
-                (double)RowSample.UpTo(sorted, value)
-                + RowSample.UpTo(sorted, Math.BitDecrement(value))
+                (double)OrderStatistics.CountAtMost(sorted, value)
+                + OrderStatistics.CountAtMost(sorted, Math.BitDecrement(value))
             )
             .ToArray();
         TensorPrimitives.Subtract(ranks, ranks.Average(), ranks);

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Validation;
 
 /// <summary>Distinguishes a change of unit from drift. Seasons move a column gradually; a new unit rescales all its values at once.</summary>
@@ -150,12 +152,9 @@ internal static class UnitChange
     }
 
     private static bool IsNear(double[] sorted, double value, double tolerance) =>
-        RowSample.UpTo(sorted, value + tolerance)
-        > RowSample.UpTo(sorted, Math.BitDecrement(value - tolerance));
+        OrderStatistics.CountAtMost(sorted, value + tolerance)
+        > OrderStatistics.CountAtMost(sorted, Math.BitDecrement(value - tolerance));
 
-    private static double[] QuantilesOf(double[] values)
-    {
-        double[] sorted = [.. values.Order()];
-        return [.. Quantiles.Select(quantile => sorted[(int)(quantile * sorted.Length)])];
-    }
+    private static double[] QuantilesOf(double[] values) =>
+        [.. Quantiles.Select(level => OrderStatistics.Quantile(values, level))];
 }

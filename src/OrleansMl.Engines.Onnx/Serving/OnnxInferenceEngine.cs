@@ -5,6 +5,7 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving;
 using OrleansMl.Engines.Onnx.Models;
 
@@ -222,8 +223,7 @@ internal sealed partial class OnnxInferenceEngine : IInferenceEngine
                 session.Run(probe.Inputs, []);
                 calls[i] = _time.GetElapsedTime(began);
             }
-            Array.Sort(calls);
-            return calls[calls.Length / 2];
+            return OrderStatistics.Quantile(calls, 0.5);
         }
         catch (InvalidInputException e) when (limit.Passed)
         {

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 
@@ -43,10 +44,10 @@ internal static class TargetBaselines
     private static float Quantile(RowStore<float> values, int rows, float share)
     {
         var count = values.Spill is null ? rows : Math.Min(rows, MaxSortedRows);
-        return Enumerable
-            .Range(0, count)
-            .Select(i => values[(int)((long)i * rows / count)][0])
-            .Order()
-            .ElementAt((int)(share * count));
+        float[] sample =
+        [
+            .. Enumerable.Range(0, count).Select(i => values[(int)((long)i * rows / count)][0]),
+        ];
+        return OrderStatistics.Quantile(sample, share);
     }
 }

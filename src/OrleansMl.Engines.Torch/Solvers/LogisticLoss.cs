@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Engines.Torch.Solvers;
 
 /// <summary>The logistic loss of two classes by one score.</summary>
@@ -13,7 +15,7 @@ internal sealed class LogisticLoss(Func<int, double[]> shares) : RowLoss
         var score = scores[0];
         // log(1 + e^s) without overflow.
         var softplus = Math.Max(score, 0) + Math.Log(1 + Math.Exp(-Math.Abs(score)));
-        var probability = 1 / (1 + Math.Exp(-score));
+        var probability = Logits.Sigmoid(score);
         state[0] = total * probability * (1 - probability);
         scores[0] = (total * probability) - share[1];
         return (total * softplus) - (share[1] * score);

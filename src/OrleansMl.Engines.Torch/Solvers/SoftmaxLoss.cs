@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Engines.Torch.Solvers;
 
@@ -15,13 +16,7 @@ internal sealed class SoftmaxLoss(int classes, Func<int, double[]> shares, Func<
     public override double Slope(int row, Span<double> scores, Span<double> state)
     {
         var (share, total) = (shares(row), totals(row));
-        var highest = double.NegativeInfinity;
-        foreach (var score in scores)
-            highest = Math.Max(highest, score);
-        var sum = 0.0;
-        foreach (var score in scores)
-            sum += Math.Exp(score - highest);
-        var normalizer = highest + Math.Log(sum);
+        var normalizer = Logits.LogSumExp(scores);
         var loss = 0.0;
         for (var k = 0; k < scores.Length; k++)
         {

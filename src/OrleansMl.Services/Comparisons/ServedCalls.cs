@@ -1,6 +1,7 @@
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Core.Artifacts;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Services.Scoring;
@@ -45,6 +46,6 @@ public sealed class ServedCalls(
             if (i >= 0)
                 taken.Add(time.GetElapsedTime(began).TotalMilliseconds);
         }
-        return taken.Order().ElementAt((int)(Calls * 0.99));
+        return OrderStatistics.Quantile(taken, 0.99);
     }
 }

@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Serving;
 using OrleansMl.Core.Serving.Pipelines;
 using OrleansMl.Core.Training;
@@ -35,7 +36,7 @@ internal static class ServedLatency
                     if (i >= 0)
                         taken[i] = time.GetElapsedTime(began).TotalMilliseconds;
                 }
-                return taken.Order().ElementAt((int)(Calls * 0.99));
+                return OrderStatistics.Quantile(taken, 0.99);
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach,

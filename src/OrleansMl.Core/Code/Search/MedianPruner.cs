@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Code.Search;
 
 /// <summary>The median stopping rule: a trial is pruned if its best value so far is worse than the median of the completed trials at its step.</summary>
@@ -31,13 +33,11 @@ internal sealed class MedianPruner(SearchDirection direction, long warmupSteps)
                 var index = Array.BinarySearch(other.Steps, step);
                 return other.Losses[index >= 0 ? index : ~index - 1];
             })
-            .Order()
             .ToList();
         if (losses.Count < MinCompleted)
             return false;
 
-        var median = (losses[(losses.Count - 1) / 2] + losses[losses.Count / 2]) / 2;
-        return curve.Values.Min(ToLoss) > median;
+        return curve.Values.Min(ToLoss) > OrderStatistics.Median(losses);
     }
 
     private double ToLoss(double value)

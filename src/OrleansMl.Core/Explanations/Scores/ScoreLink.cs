@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Explanations.Scores;
 
 /// <summary>
@@ -45,13 +47,13 @@ internal sealed record ScoreLink(
             yield break;
 
         yield return new(own, raw => raw, Own);
-        yield return new(ShapScales.LogOdds, raw => Array.ConvertAll(raw, Sigmoid), Own);
+        yield return new(ShapScales.LogOdds, raw => Array.ConvertAll(raw, Logits.Sigmoid), Own);
         yield return new(ShapScales.Logarithm, raw => Array.ConvertAll(raw, Math.Exp), Own);
         if (width <= 2)
             yield break;
 
         yield return new(ShapScales.Logit, Softmax, Own);
-        yield return new(ShapScales.LogOdds, raw => Normalize(raw.Select(Sigmoid)), Own);
+        yield return new(ShapScales.LogOdds, raw => Normalize(raw.Select(Logits.Sigmoid)), Own);
 
         static (int, double)[] Own(int element) => [(element, 1)];
     }
@@ -62,12 +64,16 @@ internal sealed record ScoreLink(
         for (var i = 0; i < scores; i++)
         {
             var score = i;
-            yield return new(ShapScales.LogOdds, raw => Pair(Sigmoid(raw[score])), Signed(score));
+            yield return new(
+                ShapScales.LogOdds,
+                raw => Pair(Logits.Sigmoid(raw[score])),
+                Signed(score)
+            );
         }
         if (scores == 2)
             yield return new(
                 ShapScales.LogOdds,
-                raw => Pair(Sigmoid(raw[1] - raw[0])),
+                raw => Pair(Logits.Sigmoid(raw[1] - raw[0])),
                 element => [(element, 1), (1 - element, -1)]
             );
         else
@@ -87,12 +93,11 @@ internal sealed record ScoreLink(
         Terms(element).Sum(term => term.Sign * raw[term.Score])
         + (IsComplemented && element == 0 ? 1 : 0);
 
-    private static double Sigmoid(double score) => 1 / (1 + Math.Exp(-score));
-
     private static double[] Softmax(double[] raw)
     {
-        var largest = raw.Max();
-        return Normalize(raw.Select(score => Math.Exp(score - largest)));
+        double[] probabilities = [.. raw];
+        Logits.Softmax(probabilities);
+        return probabilities;
     }
 
     private static double[] Normalize(IEnumerable<double> values)

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Federated.Simulation;
@@ -12,13 +13,11 @@ internal static class DirichletMixture
     public static double[] Draw(double[] prior, double concentration, ref SplitMix64 random)
     {
         // By logarithms: with a small α most variates are below the smallest number there is.
-        var logs = new double[prior.Length];
-        for (var i = 0; i < logs.Length; i++)
-            logs[i] = LogGamma(prior[i] * concentration, ref random);
-        var largest = logs.Max();
-        double[] shares = [.. logs.Select(log => Math.Exp(log - largest))];
-        var sum = shares.Sum();
-        return [.. shares.Select(share => share / sum)];
+        var shares = new double[prior.Length];
+        for (var i = 0; i < shares.Length; i++)
+            shares[i] = LogGamma(prior[i] * concentration, ref random);
+        Logits.Softmax(shares);
+        return shares;
     }
 
     /// <summary>The logarithm of a gamma variate (Marsaglia and Tsang 2000); a shape below 1 by one above it and a power of a uniform number.</summary>

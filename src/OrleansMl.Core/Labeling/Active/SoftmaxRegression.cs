@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Updates.Numbers;
 
 namespace OrleansMl.Core.Labeling.Active;
@@ -82,12 +83,7 @@ internal sealed class SoftmaxRegression
             probabilities[label] = (sum * _scale) + _biases[label];
         }
 
-        TensorPrimitives.Subtract(
-            probabilities,
-            TensorPrimitives.Max(probabilities),
-            probabilities
-        );
-        TensorPrimitives.SoftMax(probabilities, probabilities);
+        Logits.VectorizedSoftmax(probabilities, probabilities);
     }
 
     private void Descend(LabeledRow example, float rate, float[] errors)

@@ -1,3 +1,5 @@
+using OrleansMl.Core.Numerics;
+
 namespace OrleansMl.Core.Labeling.Models;
 
 /// <summary>A fitted label model. All three kinds add up a score per class for each vote and take the softmax.</summary>
@@ -16,7 +18,7 @@ internal sealed record VoteWeights(double[] Weights, double[] Offsets)
         (row.Length == 0 ? Unvoted ?? Offsets : Offsets).CopyTo(probabilities, 0);
         foreach (var feature in row)
             Add(feature, probabilities);
-        Softmax(probabilities);
+        Logits.Softmax(probabilities);
     }
 
     /// <summary>Returns the class probabilities of all rows, row by row.</summary>
@@ -53,23 +55,12 @@ internal sealed record VoteWeights(double[] Weights, double[] Offsets)
                 var offsets = voted[row] ? Offsets : Unvoted ?? Offsets;
                 for (var k = 0; k < classes; k++)
                     own[k] += offsets[k];
-                Softmax(own);
+                Logits.Softmax(own);
                 for (var k = 0; k < classes; k++)
                     result[((start + row) * classes) + k] = (float)own[k];
             }
         }
         return result;
-    }
-
-    private static void Softmax(Span<double> scores)
-    {
-        var (highest, sum) = (double.NegativeInfinity, 0.0);
-        foreach (var score in scores)
-            highest = Math.Max(highest, score);
-        foreach (ref var score in scores)
-            sum += score = Math.Exp(score - highest);
-        foreach (ref var score in scores)
-            score /= sum;
     }
 
     private void Add(int feature, Span<double> scores)

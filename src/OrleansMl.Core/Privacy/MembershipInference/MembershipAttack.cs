@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
 using OrleansMl.Updates.Numbers;
 
@@ -73,7 +74,7 @@ public sealed class MembershipAttack
 
     /// <summary>Returns the fraction of non-members that a threshold accuses if it is just low enough to find a row with this score.</summary>
     public double FalsePositiveRateAt(double score) =>
-        1 - ((double)CountBelow(_others, score, orEqual: false) / _others.Length);
+        1 - ((double)OrderStatistics.CountBelow(_others, score) / _others.Length);
 
     /// <summary>Returns a lower bound on the ε of any differential-privacy guarantee with this δ, at 99% confidence.</summary>
     /// <param name="delta">The guarantee's δ.</param>
@@ -121,23 +122,9 @@ public sealed class MembershipAttack
     }
 
     private static double FractionAbove(double[] sorted, double score) =>
-        (double)(sorted.Length - CountBelow(sorted, score, orEqual: true)) / sorted.Length;
+        (double)(sorted.Length - OrderStatistics.CountAtMost(sorted, score)) / sorted.Length;
 
     private static double FractionBelow(double[] sorted, double score) =>
-        (CountBelow(sorted, score, orEqual: false) + CountBelow(sorted, score, orEqual: true))
+        (OrderStatistics.CountBelow(sorted, score) + OrderStatistics.CountAtMost(sorted, score))
         / (2.0 * sorted.Length);
-
-    private static int CountBelow(double[] sorted, double score, bool orEqual)
-    {
-        var (low, high) = (0, sorted.Length);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (sorted[middle] < score || (orEqual && sorted[middle] == score))
-                low = middle + 1;
-            else
-                high = middle;
-        }
-        return low;
-    }
 }

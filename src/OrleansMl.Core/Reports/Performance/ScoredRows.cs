@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Comparisons;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Metrics.Intervals;
@@ -89,7 +90,7 @@ internal sealed class ScoredRows
         var targets = Array.ConvertAll(rows, row => Targets[row]);
         var constant = Context.IsClassification
             ? targets.CountBy(target => target).MaxBy(label => label.Value).Key
-            : QuantileOf(targets, Context.Quantile ?? 0.5);
+            : OrderStatistics.LowerQuantile(targets, Context.Quantile ?? 0.5);
         return targets.Average(target => ErrorOf(constant, target));
     }
 
@@ -137,9 +138,6 @@ internal sealed class ScoredRows
         return classes;
     }
 
-    private static double QuantileOf(double[] values, double level) =>
-        values.Order().ElementAt((int)(level * (values.Length - 1)));
-
     private static RowDependence FindDependence(ReportContext context)
     {
         if (context.Dataset is not { } dataset)
@@ -167,7 +165,7 @@ internal sealed class ScoredRows
         if (!context.IsClassification)
         {
             var fitted = context.Quantile is { } level
-                ? QuantileOf(targets, level)
+                ? OrderStatistics.LowerQuantile(targets, level)
                 : targets.Average();
             return OutputBaseline.OfMean(stored?.BaselineValue ?? fitted);
         }

@@ -6,6 +6,7 @@ using OrleansMl.Contracts.Serving;
 using OrleansMl.Core.Comparisons;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Models.Outputs;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Tensors;
 using OrleansMl.Core.Training.Metrics;
 
@@ -226,22 +227,11 @@ internal sealed class OutputReader
             var target = probabilities.AsSpan(row * _classes.Count, ModelClassCount);
             scores.AsSpan(row * width, width).CopyTo(target[^width..]);
             if (ConvertsLogits)
-                Softmax(target);
+                Logits.Softmax(target);
             else if (width == 1)
                 target[0] = 1 - target[1];
         }
         return probabilities;
-    }
-
-    private static void Softmax(Span<double> values)
-    {
-        var (largest, sum) = (double.NegativeInfinity, 0.0);
-        foreach (var value in values)
-            largest = Math.Max(largest, value);
-        foreach (ref var value in values)
-            sum += value = Math.Exp(value - largest);
-        foreach (ref var value in values)
-            value /= sum;
     }
 
     /// <summary>Finds the class of a label that may be spelled differently: by its value before a renaming, as a boolean, or as 1.0.</summary>

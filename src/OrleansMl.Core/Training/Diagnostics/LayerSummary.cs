@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Training.Diagnostics;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Training.Diagnostics;
 
@@ -32,10 +33,6 @@ public static class LayerSummary
     }
 
     /// <summary>Returns the median; null if there are no values.</summary>
-    internal static double? Median(IEnumerable<double> values)
-    {
-        double[] sorted = [.. values];
-        Array.Sort(sorted);
-        return sorted.Length == 0 ? null : sorted[sorted.Length / 2];
-    }
+    internal static double? Median(IEnumerable<double> values) =>
+        values.ToList() is [_, ..] all ? OrderStatistics.Quantile(all, 0.5) : null;
 }

@@ -1,6 +1,6 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
-using OrleansMl.Core.Training.Metrics;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 using OrleansMl.Engines.Torch.Export;
@@ -101,16 +101,13 @@ internal sealed class FittedTrees(
                 var width = head.Classes.Count;
                 var values = new float[scores.Length];
                 var classes = new int[scores.Length / width];
+                var probabilities = new double[width];
                 for (var row = 0; row < classes.Length; row++)
                 {
-                    var here = scores.AsSpan(row * width, width);
-                    var (most, sum) = (double.NegativeInfinity, 0.0);
-                    foreach (var score in here)
-                        most = Math.Max(most, score);
-                    foreach (var score in here)
-                        sum += Math.Exp(score - most);
+                    scores.AsSpan(row * width, width).CopyTo(probabilities);
+                    Logits.Softmax(probabilities);
                     for (var c = 0; c < width; c++)
-                        values[(row * width) + c] = (float)(Math.Exp(here[c] - most) / sum);
+                        values[(row * width) + c] = (float)probabilities[c];
                     classes[row] = head.ClassOf(values.AsSpan(row * width, width));
                 }
                 return new HeadPrediction(values, classes);
@@ -167,5 +164,5 @@ internal sealed class FittedTrees(
             [.. ofSecond.SelectMany(probability => new[] { 1 - probability, probability })]
         );
 
-    private static float Logistic(double score) => (float)(1 / (1 + Math.Exp(-score)));
+    private static float Logistic(double score) => (float)Logits.Sigmoid(score);
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Trees;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -25,7 +26,13 @@ internal static class NewClasses
     {
         if (!AreIn(trees))
             return trees;
-        double[] known = [.. trees.Answer(rows).Chunk(trees.Begin.Length).Select(LogSumExp)];
+        double[] known =
+        [
+            .. trees
+                .Answer(rows)
+                .Chunk(trees.Begin.Length)
+                .Select(scores => Logits.LogSumExp(scores)),
+        ];
         return new HeadTrees(
             [
                 .. trees.Begin.Select(
@@ -45,15 +52,9 @@ internal static class NewClasses
         for (var i = 0; i < Bisections; i++)
         {
             var middle = (low + high) / 2;
-            var probability = known.Average(others => 1 / (1 + Math.Exp(others - middle)));
+            var probability = known.Average(others => Logits.Sigmoid(middle - others));
             (low, high) = probability < frequency ? (middle, high) : (low, middle);
         }
         return low;
-    }
-
-    private static double LogSumExp(double[] scores)
-    {
-        var largest = scores.Max();
-        return largest + Math.Log(scores.Sum(score => Math.Exp(score - largest)));
     }
 }

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Engines.Torch.Datasets;
 
@@ -72,10 +73,6 @@ internal sealed class SoftLabelObjective
         for (var output = 0; output < _outputs; output++)
             probabilities[output + _classes - _outputs] = _scores[(output * _rows) + row];
 
-        var (highest, sum) = (probabilities.Max(), 0.0);
-        foreach (ref var value in probabilities.AsSpan())
-            sum += value = Math.Exp(value - highest);
-        foreach (ref var value in probabilities.AsSpan())
-            value /= sum;
+        Logits.Softmax(probabilities);
     }
 }

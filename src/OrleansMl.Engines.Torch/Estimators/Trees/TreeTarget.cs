@@ -1,3 +1,4 @@
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Architectures;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Engines.Torch.Datasets;
@@ -86,5 +87,5 @@ internal sealed class TreeTarget
     }
 
     /// <summary>The value below which such a share lies.</summary>
-    private double At(float share) => Values.Order().ElementAt((int)(share * Values.Length));
+    private double At(float share) => OrderStatistics.Quantile(Values, share);
 }

@@ -3,6 +3,7 @@ using OrleansMl.Contracts.Federated;
 using OrleansMl.Core.Federated;
 using OrleansMl.Core.Federated.Rounds;
 using OrleansMl.Core.Federated.Rounds.Robust;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Services.Federated.Aggregation;
 using OrleansMl.Services.Federated.Updates;
 using OrleansMl.Services.Operations;
@@ -105,10 +106,9 @@ internal sealed class RoundFinalizer(
             )
         )
             norms.Add(row.Facts.Norm);
-        norms.Sort();
         return new Dictionary<string, double>(means)
         {
-            [LeafTotals.MedianNorm] = (norms[(norms.Count - 1) / 2] + norms[norms.Count / 2]) / 2,
+            [LeafTotals.MedianNorm] = OrderStatistics.Median(norms),
         };
     }
 

@@ -1,5 +1,5 @@
-using System.Numerics;
 using System.Numerics.Tensors;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 
@@ -45,18 +45,11 @@ internal static class ConditionFunctions
             return result;
         var width = values.Length / rows;
         for (var row = 0; row < rows && width > 0; row++)
-            Softmax<double>(values.AsSpan(row * width, width), result.AsSpan(row * width, width));
+            Logits.VectorizedSoftmax<double>(
+                values.AsSpan(row * width, width),
+                result.AsSpan(row * width, width)
+            );
         return result;
-    }
-
-    /// <summary>Of one row.</summary>
-    public static void Softmax<T>(ReadOnlySpan<T> source, Span<T> target)
-        where T : IExponentialFunctions<T>, INumber<T>
-    {
-        // The largest is taken away first, so that no exponential overflows.
-        TensorPrimitives.Subtract(source, TensorPrimitives.Max(source), target);
-        TensorPrimitives.Exp(target, target);
-        TensorPrimitives.Divide(target, TensorPrimitives.Sum<T>(target), target);
     }
 
     // The largest less the second largest; of one number, that number.

@@ -3,8 +3,8 @@ using System.Numerics.Tensors;
 using System.Runtime.InteropServices;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Serving;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Serving.Pipelines.Conditions;
 using OrleansMl.Core.Tensors;
 
 namespace OrleansMl.Core.Serving.Pipelines.Operations;
@@ -136,7 +136,7 @@ internal static class NumberOperations
         var target = MemoryMarshal.Cast<byte, T>(data.AsSpan());
         var width = (int)input.Shape[^1];
         for (var at = 0; at < source.Length; at += width)
-            ConditionFunctions.Softmax(source.Slice(at, width), target.Slice(at, width));
+            Logits.VectorizedSoftmax(source.Slice(at, width), target.Slice(at, width));
         return data;
     }
 
