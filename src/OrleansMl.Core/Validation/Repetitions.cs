@@ -12,7 +12,7 @@ internal static class Repetitions
     /// <summary>What stands out; null: nothing.</summary>
     public static DataAnomaly? Find(RowCounts rows, RowCounts before)
     {
-        var (known, shared) = (rows.Known.Count, before.Repeated.Shared);
+        var (known, shared) = (rows.Known.Count, before.Repeated.RepeatedRows);
         var usual = (double)shared / Math.Max(1, before.Repeated.Rows);
         // Equal rows before come two at a time, and so tell half as much as their number.
         if (
@@ -31,31 +31,31 @@ internal static class Repetitions
         {
             var size = Math.Min(here.Rows, there.Rows);
             var chance = TwoSampleTests.OfPairs(
-                (long)here.RepeatedOf(here.Rows),
+                (long)here.ExpectedRepeats(here.Rows),
                 here.Rows,
-                (long)there.RepeatedOf(there.Rows),
+                (long)there.ExpectedRepeats(there.Rows),
                 there.Rows
             );
             if (
-                here.RepeatedOf(size) < LeastRatio * there.RepeatedOf(size)
+                here.ExpectedRepeats(size) < LeastRatio * there.ExpectedRepeats(size)
                 || chance > TwoSampleTests.Alarm / 2
             )
                 continue;
-            usual = there.RepeatedOf(size) / Math.Max(1, size);
+            usual = there.ExpectedRepeats(size) / Math.Max(1, size);
             return Again();
         }
         // Of few rows, few came twice; but where rows are seldom equal, three in a row are never so by chance.
-        var byChance = Math.Pow(rows.Rows, 2) * Math.Pow(before.Repeated.Likeness, 3);
+        var byChance = Math.Pow(rows.Rows, 2) * Math.Pow(before.Repeated.MatchProbability, 3);
         return
-            before.Threes.Shared == 0
-            && rows.Threes.Shared > LeastShare * rows.Threes.Rows
+            before.Threes.RepeatedRows == 0
+            && rows.Threes.RepeatedRows > LeastShare * rows.Threes.Rows
             && byChance < TwoSampleTests.Alarm
             ? Again()
             : null;
 
         DataAnomaly Again() =>
             Anomaly(
-                rows.Repeated.RepeatedOf(rows.Repeated.Rows) / rows.Repeated.Rows,
+                rows.Repeated.ExpectedRepeats(rows.Repeated.Rows) / rows.Repeated.Rows,
                 "are duplicates of other new rows",
                 rows.Again
             );

@@ -2,6 +2,7 @@ using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
 using OrleansMl.Core.Features;
 using OrleansMl.Core.Monitoring;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
@@ -9,6 +10,7 @@ namespace OrleansMl.Core.Validation;
 public sealed class RowCounts
 {
     private const int MostUnknown = 10_000;
+    private const int MaxDistinctRows = 1 << 20;
     private readonly IReadOnlyList<CheckedColumn> _columns;
 
     /// <summary>Of each checked column its place among the rows' own ones; -1: they have none, or one of another kind.</summary>
@@ -18,7 +20,7 @@ public sealed class RowCounts
     private readonly DatasetStatistics _statistics;
     private readonly IRowProgram? _conditions;
     private readonly double[] _last;
-    private readonly RepeatedRows? _earlier;
+    private readonly DuplicateCounter<ulong>? _earlier;
     private ulong _before;
     private ulong _beforeThat;
 
@@ -34,7 +36,7 @@ public sealed class RowCounts
         long rows,
         IRowProgram? conditions,
         int count,
-        RepeatedRows? earlier
+        DuplicateCounter<ulong>? earlier
     )
     {
         (_columns, _schema, _conditions) = (columns, schema, conditions);
@@ -107,10 +109,10 @@ public sealed class RowCounts
 
     internal RowSample Sample { get; }
 
-    internal RepeatedRows Repeated { get; } = new();
+    internal DuplicateCounter<ulong> Repeated { get; } = new(MaxDistinctRows);
 
     /// <summary>Three rows in a row: where single rows are often alike, a part that came twice still stands out.</summary>
-    internal RepeatedRows Threes { get; } = new();
+    internal DuplicateCounter<ulong> Threes { get; } = new(MaxDistinctRows);
 
     /// <summary>What a column holds among these rows; null: it isn't among theirs.</summary>
     internal DatasetColumn? Find(int column) =>
@@ -148,7 +150,7 @@ public sealed class RowCounts
             }
             Rows++;
             Sample.Offer(batch, row, values);
-            if (_earlier?.Has(hash) == true)
+            if (_earlier?.Contains(hash) == true)
                 Known.Add(batch, row, null);
             if (Repeated.Add(hash))
                 Again.Add(batch, row, null);

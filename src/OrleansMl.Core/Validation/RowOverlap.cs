@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Validation;
 
@@ -11,30 +12,30 @@ public sealed class RowOverlap
 {
     private const double MostlyDistinct = 0.9;
 
-    private readonly Dictionary<UInt128, long> _unmatched = [];
+    private readonly DuplicateCounter<UInt128> _counter = new();
     private readonly StringBuilder _row = new();
     private long _otherRows;
 
     /// <summary>The rows of the first table.</summary>
-    public long Rows { get; private set; }
+    public long Rows => _counter.Rows;
 
     /// <summary>The rows of the first table that have an equal in the other. Each row there matches once.</summary>
-    public long Shared { get; private set; }
+    public long Shared => _counter.MatchedPairs;
 
     /// <summary>Whether the tables share more rows than coincidence explains. Where equal rows are common, that takes half of the smaller table.</summary>
     public bool IsRepetition =>
         Shared > 0
-        && (_unmatched.Count >= MostlyDistinct * Rows || 2 * Shared >= Math.Min(Rows, _otherRows));
+        && (
+            _counter.DistinctRows >= MostlyDistinct * Rows
+            || 2 * Shared >= Math.Min(Rows, _otherRows)
+        );
 
     /// <summary>Adds rows of the first table.</summary>
     public void Add(IReadOnlyList<DatasetColumn> schema, DatasetBatch batch)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        for (var row = 0; row < batch.Rows; row++, Rows++)
-        {
-            var hash = Hash(schema, batch, row);
-            _unmatched[hash] = _unmatched.GetValueOrDefault(hash) + 1;
-        }
+        for (var row = 0; row < batch.Rows; row++)
+            _counter.Add(Hash(schema, batch, row));
     }
 
     /// <summary>Adds rows of the other table, after all of the first.</summary>
@@ -44,10 +45,8 @@ public sealed class RowOverlap
         for (var row = 0; row < batch.Rows; row++, _otherRows++)
         {
             var hash = Hash(schema, batch, row);
-            if (_unmatched.GetValueOrDefault(hash) == 0)
-                continue;
-            _unmatched[hash]--;
-            Shared++;
+            if (_counter.Contains(hash))
+                _counter.AddOther(hash);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
 using OrleansMl.Core.Explanations.Perturbation;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Reports.Explanations;
 using OrleansMl.Core.Reports.Rows;
 
@@ -80,19 +81,20 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
     private MembershipRows WithoutCopies(ReportContext context, SectionWriter section)
     {
         var (members, others) = (Fingerprints(context.Training), Fingerprints(context.Evaluated));
-        var shared = members.Intersect(others).ToHashSet();
-        var heldOutCopies = (double)others.Count(shared.Contains) / others.Length;
-        var byChance =
-            members
-                .CountBy(row => row)
-                .Where(same => same.Value > 1)
-                .Sum(same => (double)same.Value) / members.Length;
+        var counter = new DuplicateCounter<ulong>();
+        foreach (var member in members)
+            counter.Add(member);
+        foreach (var other in others)
+            counter.AddOther(other);
+
+        var heldOutCopies = (double)counter.SharedOtherRows / others.Length;
+        var byChance = (double)counter.RepeatedRows / members.Length;
         if (context.Version.Warnings is null && heldOutCopies <= byChance + MinCopiedFraction)
             return this;
 
         var kept = new MembershipRows(
-            [.. Members.Where(row => !shared.Contains(members[row]))],
-            [.. NonMembers.Where(row => !shared.Contains(others[row]))]
+            [.. Members.Where(row => !counter.IsInBoth(members[row]))],
+            [.. NonMembers.Where(row => !counter.IsInBoth(others[row]))]
         );
         section.AddNote(
             $"{Members.Length - kept.Members.Length:N0} training rows and {NonMembers.Length - kept.NonMembers.Length:N0} held-out rows were left out of the attack, because the same inputs occur in both splits. Only a sample of the rows was checked for duplicates. Any undetected duplicates may make the attack look weaker than it is."
@@ -103,16 +105,16 @@ internal sealed record MembershipRows(int[] Members, int[] NonMembers)
                 "the dataset has duplicate rows, but ε covers individual rows, not sets of copies",
         };
 
-        long[] Fingerprints(ReportRows rows)
+        ulong[] Fingerprints(ReportRows rows)
         {
             var inputs = context.Model.Encode(rows).Select(RowPerturbation.Rows).ToList();
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            var fingerprints = new long[rows.Count];
+            var fingerprints = new ulong[rows.Count];
             for (var row = 0; row < rows.Count; row++)
             {
                 foreach (var input in inputs)
                     hash.AppendData(input[row].Span);
-                fingerprints[row] = BitConverter.ToInt64(hash.GetHashAndReset());
+                fingerprints[row] = BitConverter.ToUInt64(hash.GetHashAndReset());
             }
             return fingerprints;
         }

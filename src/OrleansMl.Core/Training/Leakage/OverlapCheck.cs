@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Training;
+using OrleansMl.Core.Numerics;
 
 namespace OrleansMl.Core.Training.Leakage;
 
@@ -24,13 +25,14 @@ internal static class OverlapCheck
             .OfType<DatasetColumn>()
             .DistinctBy(column => column.Name);
 
+    /// <summary>Checks the counts of the training rows, whose other table is the held-out split.</summary>
     public static IEnumerable<TrainingWarning> Run(
         CheckedData data,
         RowSample sample,
-        RowOccurrences occurrences
+        DuplicateCounter<ulong> occurrences
     )
     {
-        var (repeated, heldOut) = (occurrences.RepeatedHeldOutRows, occurrences.HeldOutRows);
+        var (repeated, heldOut) = (occurrences.SharedOtherRows, occurrences.OtherRows);
         if (
             repeated < MinRows
             || (
@@ -55,18 +57,14 @@ internal static class OverlapCheck
     /// training row has, however few distinct rows the table can have.
     /// </summary>
     /// <returns>The fraction that chance explains; null if chance explains the overlap.</returns>
-    private static double? CopiedBeyondChance(RowOccurrences occurrences)
+    private static double? CopiedBeyondChance(DuplicateCounter<ulong> occurrences)
     {
-        var (training, heldOut) = (
-            (double)occurrences.TrainingRows,
-            (double)occurrences.HeldOutRows
-        );
-        var expected = occurrences.RepeatedTrainingRows / training;
-        var excess = (occurrences.RepeatedHeldOutRows / heldOut) - expected;
+        var (training, heldOut) = ((double)occurrences.Rows, (double)occurrences.OtherRows);
+        var expected = occurrences.RepeatedRows / training;
+        var excess = (occurrences.SharedOtherRows / heldOut) - expected;
 
         var pooled =
-            (occurrences.RepeatedTrainingRows + occurrences.RepeatedHeldOutRows)
-            / (training + heldOut);
+            (occurrences.RepeatedRows + occurrences.SharedOtherRows) / (training + heldOut);
         var standardError = Math.Sqrt(pooled * (1 - pooled) * ((1 / training) + (1 / heldOut)));
         return excess >= Math.Max(MinCopiedFraction, MinStandardErrors * standardError)
             ? expected
@@ -78,10 +76,10 @@ internal static class OverlapCheck
     private static double? DuplicatedBeyondChance(
         CheckedData data,
         RowSample sample,
-        RowOccurrences occurrences
+        DuplicateCounter<ulong> occurrences
     )
     {
-        var observed = (double)occurrences.RepeatedHeldOutRows / occurrences.HeldOutRows;
+        var observed = (double)occurrences.SharedOtherRows / occurrences.OtherRows;
         if (observed < MinDuplicatedFraction)
             return null;
 
@@ -93,7 +91,7 @@ internal static class OverlapCheck
 
         var matchProbability = ComparedColumns(data)
             .Aggregate(1.0, (product, column) => product * MatchProbability(sample.Values(column)));
-        var expected = 1 - Math.Exp(-occurrences.AllTrainingRows * matchProbability);
+        var expected = 1 - Math.Exp(-occurrences.AllRows * matchProbability);
         return observed - expected >= MinDuplicatedFraction && observed >= 2 * expected
             ? expected
             : null;

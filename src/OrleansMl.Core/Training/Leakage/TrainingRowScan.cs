@@ -1,5 +1,6 @@
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Datasets;
+using OrleansMl.Core.Numerics;
 using OrleansMl.Core.Training.Configuration.Features;
 using OrleansMl.Updates.Numbers;
 
@@ -8,7 +9,9 @@ namespace OrleansMl.Core.Training.Leakage;
 /// <summary>Reads the dataset once to sample its training rows and to count the rows that occur more than once.</summary>
 internal static class TrainingRowScan
 {
-    public static (RowSample Sample, RowOccurrences Occurrences) Run(CheckedData data)
+    private const int MaxDistinctRows = 200_000;
+
+    public static (RowSample Sample, DuplicateCounter<ulong> Occurrences) Run(CheckedData data)
     {
         DatasetColumn[] compared = [.. OverlapCheck.ComparedColumns(data)];
         DatasetColumn[] columns =
@@ -21,7 +24,7 @@ internal static class TrainingRowScan
         var rates = new SamplingRates(data, columns);
 
         var sample = new RowSample(columns);
-        var occurrences = new RowOccurrences();
+        var occurrences = new DuplicateCounter<ulong>(MaxDistinctRows);
         var random = new SplitMix64(0);
         foreach (var batch in data.Read(columns))
         {
@@ -29,10 +32,12 @@ internal static class TrainingRowScan
             var rowHashes = Hash(batch, data.Inputs.Count, compared.Length, [.. inputHashes]);
             for (var row = 0; row < batch.Rows; row++)
             {
-                var isHeldOut = data.IsHeldOut(batch.Splits[row]);
-                occurrences.Add(rowHashes[row], isHeldOut);
-                if (isHeldOut)
+                if (data.IsHeldOut(batch.Splits[row]))
+                {
+                    occurrences.AddOther(rowHashes[row]);
                     continue;
+                }
+                occurrences.Add(rowHashes[row]);
 
                 var rate = rates.Of(batch, row);
                 if (random.NextDouble() < rate)
