@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansMl.Console.Charts;
 
-/// <summary>The attribute values and labels that charts share.</summary>
+/// <summary>The attribute values of the console's interactive series. Their axes and labels come from <c>OrleansMl.Core.Charts</c>.</summary>
 internal static class ChartDrawing
 {
     /// <summary>The number of series that differ by color alone.</summary>
@@ -16,14 +16,4 @@ internal static class ChartDrawing
 
     public static string At(double place) =>
         double.IsFinite(place) ? place.ToString("0.#", CultureInfo.InvariantCulture) : "0";
-
-    /// <summary>Shortens a label by removing its end.</summary>
-    public static string Shorten(string text, int length) =>
-        text.Length <= length ? text : $"{string.Concat(text.EnumerateRunes().Take(length - 1))}…";
-
-    /// <summary>Shortens a dotted name by removing its start, which says the least.</summary>
-    public static string ShortenName(string name, int length) =>
-        name.Length <= length
-            ? name
-            : $"…{string.Concat(name.EnumerateRunes().TakeLast(length - 1)).TrimStart('.')}";
 }

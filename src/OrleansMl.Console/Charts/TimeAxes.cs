@@ -1,6 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.History;
-using OrleansMl.Core.Reports.Rendering;
+using OrleansMl.Core.Charts;
 
 namespace OrleansMl.Console.Charts;
 

@@ -1,3 +1,4 @@
+using OrleansMl.Core.Charts;
 using OrleansMl.Core.Tracking.Search;
 
 namespace OrleansMl.Console.Charts;
@@ -23,7 +24,7 @@ internal sealed class ValueAxis
             IsLogarithmic = numbers[0] > 0 && numbers[^1] / numbers[0] > LogRatio;
             var axis = IsLogarithmic
                 ? NumberAxis.Logarithmic(numbers, from, to)
-                : NumberAxis.Linear(numbers, from, to, 4);
+                : NumberAxis.LinearOrInteger(numbers, from, to, 4);
             _place = value => axis.Place(ValueOrder.ToNumber(value)!.Value);
             Marks = axis.Marks;
             return;

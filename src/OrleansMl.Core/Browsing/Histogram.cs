@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansMl.Contracts.Datasets;
+using OrleansMl.Core.Charts;
 using OrleansMl.Core.Datasets;
-using OrleansMl.Core.Reports.Rendering;
 
 namespace OrleansMl.Core.Browsing;
 

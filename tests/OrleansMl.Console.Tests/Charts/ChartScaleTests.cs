@@ -1,4 +1,4 @@
-using OrleansMl.Core.Reports.Rendering;
+using OrleansMl.Core.Charts;
 
 namespace OrleansMl.Console.Tests.Charts;
 

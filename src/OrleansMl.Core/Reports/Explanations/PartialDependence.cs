@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Charts;
 using OrleansMl.Core.Explanations;
-using OrleansMl.Core.Reports.Rendering;
 
 namespace OrleansMl.Core.Reports.Explanations;
 
@@ -50,7 +50,7 @@ internal static class PartialDependence
                 .Max(each => means.Max(mean => mean[each].Margin));
             var error =
                 margin > 0
-                    ? $" The sampling error is up to ±{ReportFormat.Short(margin)} at 95% confidence."
+                    ? $" The sampling error is up to ±{ChartLabels.Number(margin)} at 95% confidence."
                     : "";
             section.Add(
                 Draw(context, sample, feature, grid) with

@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansMl.Contracts.Reports;
 using OrleansMl.Contracts.Training;
 
@@ -29,23 +28,8 @@ internal static class ReportFormat
     /// <summary>Formats a number like a table cell; empty if it is not finite.</summary>
     public static string Number(double value) => ((ReportCell)value).ToString();
 
-    /// <summary>Formats a number with three significant digits, for a label in a chart.</summary>
-    public static string Short(double value) =>
-        Math.Abs(value) switch
-        {
-            >= 1e9 or (> 0 and < 1e-4) => value.ToString("0.#e+0", CultureInfo.InvariantCulture),
-            >= 100 => value.ToString("0", CultureInfo.InvariantCulture),
-            _ => value.ToString("G3", CultureInfo.InvariantCulture),
-        };
-
     public static string Interval(ConfidenceInterval? interval) =>
         interval is null ? "" : $"{Number(interval.Low)} to {Number(interval.High)}";
-
-    /// <summary>Shortens a label, without splitting a surrogate pair.</summary>
-    public static string Shorten(string text, int length) =>
-        text.Length <= length
-            ? text
-            : $"{text[..(char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1)]}…";
 
     /// <summary>Returns whether a column holds numbers, which are aligned right.</summary>
     public static bool IsNumeric(ReportTable table, int column) =>

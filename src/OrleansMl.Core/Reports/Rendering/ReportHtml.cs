@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Charts;
 using OrleansMl.Core.Preprocessing;
 
 namespace OrleansMl.Core.Reports.Rendering;

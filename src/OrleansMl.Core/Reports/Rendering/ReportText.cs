@@ -1,4 +1,5 @@
 using OrleansMl.Contracts.Reports;
+using OrleansMl.Core.Charts;
 using OrleansMl.Core.Operations;
 
 namespace OrleansMl.Core.Reports.Rendering;
@@ -95,7 +96,7 @@ public static class ReportText
             [
                 .. rows.Prepend(table.Columns)
                     .Select(row =>
-                        row.Select(cell => ReportFormat.Shorten(cell, MaxCellLength)).ToArray()
+                        row.Select(cell => ChartLabels.Shorten(cell, MaxCellLength)).ToArray()
                     ),
             ],
             column => ReportFormat.IsNumeric(table, column)

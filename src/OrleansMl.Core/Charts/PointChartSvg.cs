@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>Draws line and scatter charts.</summary>
 internal sealed class PointChartSvg
@@ -24,8 +24,8 @@ internal sealed class PointChartSvg
     private readonly bool _hasColumns;
     private readonly double _left;
     private readonly double _bottom;
-    private readonly ChartScale _x;
-    private readonly ChartScale _y;
+    private readonly NumberAxis _x;
+    private readonly NumberAxis _y;
 
     private PointChartSvg(Markup svg, ReportChart chart)
     {
@@ -34,7 +34,7 @@ internal sealed class PointChartSvg
         _hasRows = chart is { Kind: ChartKind.Scatter, Categories.Count: > 0 } && !_hasColumns;
 
         _bottom = Top + (_hasRows ? RowHeight * chart.Categories.Count : PlotHeight);
-        _y = new ChartScale(
+        _y = NumberAxis.Linear(
             chart.Series.SelectMany(series => series.Y.Concat(series.Low).Concat(series.High)),
             _bottom,
             Top,
@@ -42,8 +42,8 @@ internal sealed class PointChartSvg
         );
         _left = _hasRows
             ? ChartSvg.WidthOf(chart.Categories, MaxLabelLength) + 10
-            : ChartSvg.WidthOf(_y.Marks.Select(_y.Label), MaxLabelLength) + 26;
-        _x = new ChartScale(
+            : ChartSvg.WidthOf(_y.Marks.Select(mark => mark.Label), MaxLabelLength) + 26;
+        _x = NumberAxis.Linear(
             chart.Series.SelectMany(series => series.Y.Select((_, i) => XOf(series, i))),
             _left,
             Right,
@@ -75,13 +75,9 @@ internal sealed class PointChartSvg
     private void AddVerticalAxis()
     {
         var marks = _hasRows
-            ? _chart.Categories.Select((label, row) => (Label: label, Y: PlaceY(row)))
-            : _y.Marks.Select(mark => (Label: _y.Label(mark), Y: PlaceY(mark)));
-        foreach (var (label, y) in marks)
-        {
-            ChartSvg.AddLine(_svg, "grid", (_left, y), (Right, y));
-            ChartSvg.AddText(_svg, label, (_left - 6, y + 4), "end", MaxLabelLength);
-        }
+            ? [.. _chart.Categories.Select((label, row) => (PlaceY(row), label))]
+            : _y.Marks;
+        AxisSvg.AddVertical(_svg, marks, _left, Right, gap: 6, MaxLabelLength);
 
         if (!_hasRows)
             ChartSvg.AddText(_svg, _chart.YLabel, (11, (Top + _bottom) / 2), "middle", 36, -90);
@@ -94,7 +90,7 @@ internal sealed class PointChartSvg
         if (_hasColumns)
             labels = AddCategories();
         else
-            ChartSvg.AddHorizontalAxis(_svg, _x, Top, _bottom);
+            AxisSvg.AddHorizontal(_svg, _x.Marks, Top, _bottom);
 
         var length = (int)((Right - _left + 24) / ChartSvg.CharacterWidth);
         ChartSvg.AddText(

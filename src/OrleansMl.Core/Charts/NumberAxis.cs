@@ -1,40 +1,39 @@
 using System.Globalization;
-using OrleansMl.Core.Reports.Rendering;
 
-namespace OrleansMl.Console.Charts;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>A linear or logarithmic axis with labeled marks at round values.</summary>
 /// <param name="Place">Maps a value to its coordinate, which is not finite if the axis cannot show the value.</param>
 /// <param name="Marks">The marks' coordinates and labels.</param>
-internal sealed record NumberAxis(
+public sealed record NumberAxis(
     Func<double, double> Place,
     IReadOnlyList<(double Place, string Label)> Marks
 )
 {
     private const int MaxLogMarks = 7;
 
-    public static NumberAxis Linear(IReadOnlyList<double> values, double from, double to, int marks)
+    public static NumberAxis Linear(IEnumerable<double> values, double from, double to, int marks)
     {
         var scale = new ChartScale(values, from, to, marks);
+        return Of(scale, scale.Marks, scale.Label);
+    }
 
-        // There is no step 2.5 and no depth 2.5.
-        var skipsFractions =
-            scale.Step < 1 && values.Count > 0 && values.All(value => double.IsInteger(value));
-        return new NumberAxis(
-            scale.Place,
-            [
-                .. scale
-                    .Marks.Where(mark =>
-                        !skipsFractions || Math.Abs(mark - Math.Round(mark)) < scale.Step / 100
-                    )
-                    .Select(mark =>
-                        (
-                            scale.Place(mark),
-                            skipsFractions ? $"{Math.Round(mark) + 0:0}" : scale.Label(mark)
-                        )
-                    ),
-            ]
+    /// <summary>Creates a linear axis that has no fractional marks if all values are integers: there is no epoch 2.5.</summary>
+    public static NumberAxis LinearOrInteger(
+        IReadOnlyList<double> values,
+        double from,
+        double to,
+        int marks
+    )
+    {
+        var scale = new ChartScale(values, from, to, marks);
+        if (scale.Step >= 1 || values.Count == 0 || !values.All(double.IsInteger))
+            return Of(scale, scale.Marks, scale.Label);
+
+        var integers = scale.Marks.Where(mark =>
+            Math.Abs(mark - Math.Round(mark)) < scale.Step / 100
         );
+        return Of(scale, integers, mark => $"{Math.Round(mark) + 0:0}");
     }
 
     public static NumberAxis Logarithmic(IReadOnlyList<double> values, double from, double to)
@@ -66,6 +65,12 @@ internal sealed record NumberAxis(
         double PlaceOf(double logarithm) =>
             from + ((logarithm - round[first]) / (round[last] - round[first]) * (to - from));
     }
+
+    private static NumberAxis Of(
+        ChartScale scale,
+        IEnumerable<double> marks,
+        Func<double, string> label
+    ) => new(scale.Place, [.. marks.Select(mark => (scale.Place(mark), label(mark)))]);
 
     private static string Label(double mark) =>
         mark.ToString(mark is > 9e-5 and < 9e4 ? "0.####" : "0e0", CultureInfo.InvariantCulture);

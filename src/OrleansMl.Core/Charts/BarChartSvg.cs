@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>Draws horizontal bars, which leave room for long category names.</summary>
 internal static class BarChartSvg
@@ -20,8 +20,8 @@ internal static class BarChartSvg
         // The values form a column on the right, where no bar or interval can cover them.
         var values = bars.SelectMany(bar => bar.Series.Y).Where(double.IsFinite);
         var left = ChartSvg.WidthOf(chart.Categories, MaxLabelLength) + 12;
-        var right = ChartSvg.Width - ChartSvg.WidthOf(values.Select(ReportFormat.Short), 10) - 10;
-        var scale = new ChartScale(
+        var right = ChartSvg.Width - ChartSvg.WidthOf(values.Select(ChartLabels.Number), 10) - 10;
+        var scale = NumberAxis.Linear(
             chart
                 .Series.SelectMany(series => series.Y.Concat(series.Low).Concat(series.High))
                 .Append(0),
@@ -29,7 +29,7 @@ internal static class BarChartSvg
             right,
             5
         );
-        ChartSvg.AddHorizontalAxis(svg, scale, Top, bottom);
+        AxisSvg.AddHorizontal(svg, scale.Marks, Top, bottom);
 
         foreach (var (row, category) in chart.Categories.Index())
         {
@@ -66,7 +66,7 @@ internal static class BarChartSvg
 
     private static void AddBar(
         Markup svg,
-        ChartScale scale,
+        NumberAxis scale,
         ReportSeries series,
         string style,
         int row,
@@ -81,7 +81,7 @@ internal static class BarChartSvg
         svg.Add(
             $"<rect class=\"{style} column\" x=\"{Math.Min(zero, end)}\" y=\"{top + 0.5}\" width=\"{Math.Abs(end - zero)}\" height=\"{BarHeight - 1}\"/>"
         );
-        ChartSvg.AddText(svg, ReportFormat.Short(value), (ChartSvg.Width - 1, middle + 4), "end");
+        ChartSvg.AddText(svg, ChartLabels.Number(value), (ChartSvg.Width - 1, middle + 4), "end");
 
         var (low, high) = (ChartSvg.At(series.Low, row), ChartSvg.At(series.High, row));
         if (double.IsFinite(low) && double.IsFinite(high))

@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>Draws a grid of cells whose opacity shows their value, with the value itself where it fits.</summary>
 internal static class HeatMapSvg
@@ -28,7 +28,7 @@ internal static class HeatMapSvg
         // Fractions are rounded like the largest one, so that a tiny value does not widen all cells.
         var areCounts = values.TrueForAll(double.IsInteger);
         var digits = areCounts ? 0 : Math.Clamp(1 - (int)Math.Floor(Math.Log10(largest)), 0, 15);
-        string Format(double value) => ReportFormat.Short(Math.Round(value, digits) + 0.0);
+        string Format(double value) => ChartLabels.Number(Math.Round(value, digits) + 0.0);
         var textWidth = ChartSvg.WidthOf(values.Select(Format), 12);
         var textStyle = textWidth + 4 <= width ? "value" : "value tight";
 

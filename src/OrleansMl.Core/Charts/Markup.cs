@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>Builds HTML and SVG. Only the literal parts of an interpolated string are markup; every inserted string is escaped.</summary>
 internal sealed class Markup

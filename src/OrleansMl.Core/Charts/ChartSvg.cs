@@ -1,6 +1,6 @@
 using OrleansMl.Contracts.Reports;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>Draws a chart as inline SVG with a legend. Colors are classes, so that they follow the page's light or dark scheme.</summary>
 internal static class ChartSvg
@@ -74,7 +74,7 @@ internal static class ChartSvg
         svg.Add($"<text x=\"{at.X}\" y=\"{at.Y}\" text-anchor=\"{anchor}\"");
         if (angle != 0)
             svg.Add($" transform=\"rotate({angle} {at.X} {at.Y})\"");
-        svg.Add($">{ReportFormat.Shorten(text, maxLength)}");
+        svg.Add($">{ChartLabels.Shorten(text, maxLength)}");
         if (text.Length > maxLength)
             svg.Add($"<title>{text}</title>");
         svg.Add($"</text>");
@@ -89,27 +89,6 @@ internal static class ChartSvg
         svg.Add(
             $"<line class=\"{style}\" x1=\"{from.X}\" y1=\"{from.Y}\" x2=\"{to.X}\" y2=\"{to.Y}\"/>"
         );
-
-    /// <summary>Draws the grid lines and labels of a horizontal axis.</summary>
-    public static void AddHorizontalAxis(Markup svg, ChartScale scale, double top, double bottom)
-    {
-        var spacing =
-            Math.Abs(scale.Place(scale.Marks[^1]) - scale.Place(scale.Marks[0]))
-            / (scale.Marks.Count - 1);
-        var every = (int)Math.Ceiling((WidthOf(scale.Marks.Select(scale.Label), 20) + 6) / spacing);
-        foreach (var (index, mark) in scale.Marks.Index())
-        {
-            var (x, label) = (scale.Place(mark), scale.Label(mark));
-            AddLine(svg, "grid", (x, top), (x, bottom));
-            if (index % every == 0)
-                AddText(
-                    svg,
-                    label,
-                    (Math.Min(x, Width - (WidthOf([label], 20) / 2)), bottom + 15),
-                    "middle"
-                );
-        }
-    }
 
     private static void AddLegend(Markup html, ReportChart chart)
     {

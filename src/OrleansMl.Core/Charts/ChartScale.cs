@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace OrleansMl.Core.Reports.Rendering;
+namespace OrleansMl.Core.Charts;
 
 /// <summary>An axis: from values to places, with marks at round values.</summary>
 public sealed class ChartScale
