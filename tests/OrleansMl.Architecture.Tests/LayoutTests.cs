@@ -134,6 +134,19 @@ public sealed partial class LayoutTests
     private static partial Regex FollowedPage();
 
     [Fact]
+    public void The_console_takes_every_permission_beyond_reading_from_OperationAccess() =>
+        Assert.DoesNotContain(
+            SourceTree.Files("*.cs").Concat(SourceTree.Files("*.razor")),
+            path =>
+                path.StartsWith("src/OrleansMl.Console/", StringComparison.Ordinal)
+                && PermissionBeyondReading()
+                    .IsMatch(File.ReadAllText(Path.Combine(SourceTree.Root, path)))
+        );
+
+    [GeneratedRegex(@"\bPermission\.(Predict|Train|Operate|Administer|RunCode)\b")]
+    private static partial Regex PermissionBeyondReading();
+
+    [Fact]
     public void No_task_is_raced_against_a_delay()
     {
         // A cancelled delay wins at once, so a loop around the race spins. TimedWait throws instead.

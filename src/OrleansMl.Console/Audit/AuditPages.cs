@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Security;
 
 namespace OrleansMl.Console.Audit;
@@ -12,6 +11,6 @@ internal static class AuditPages
     public static void Map(RouteGroupBuilder pages) =>
         pages
             .MapGet("/audit", context => Page.WriteAsync<AuditList>(context))
-            .Needs(Permission.Administer, ModelScope.All)
+            .Needs(OperationAccess.ReadAuditLog)
             .FiltersByProject();
 }

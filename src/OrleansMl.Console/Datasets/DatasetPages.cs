@@ -35,9 +35,9 @@ internal static class DatasetPages
         one.MapGet("/compare", context => Page.WriteAsync<VersionComparison>(context));
         one.MapGet("/validation", context => Page.WriteAsync<ValidationView>(context));
         one.MapGet("/verdict", context => Page.WriteAsync<ChangeVerdict>(context))
-            .Needs(Permission.Operate);
+            .Needs(OperationAccess.BlockDatasetVersion);
         one.MapPost("/verdict", ChangeVerdictAsync)
-            .Needs(Permission.Operate)
+            .Needs(OperationAccess.BlockDatasetVersion)
             .Audited("dataset.judge", "dataset", "name");
         ImportPages.Map(pages, one);
     }

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
@@ -26,10 +25,10 @@ internal static class ImportPages
                 "/import",
                 context => Page.WriteAsync<ImportView>(context, hasEmbeddedImages: true)
             )
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.ImportDataset)
             .FiltersByProject();
 
-        var import = dataset.MapGroup("/import").Needs(Permission.Train);
+        var import = dataset.MapGroup("/import").Needs(OperationAccess.ImportDataset);
         import.MapGet("", ShowAsync);
         import.MapPost("", ImportAsync).Audited("dataset.import", "dataset", "name");
         import

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Deletion;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Deletion;
 using OrleansMl.Gateway.Security;
 
@@ -15,14 +14,11 @@ internal static class TrashPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        pages
-            .MapGet("/trash", ListAsync)
-            .Needs(Permission.Read, ModelScope.Checked)
-            .FiltersByProject();
+        pages.MapGet("/trash", ListAsync).Needs(OperationAccess.ReadTrash).FiltersByProject();
 
         var one = pages
             .MapGroup("/trash/{kind}/{name}")
-            .Needs(Permission.Operate, ModelScope.Checked)
+            .Needs(OperationAccess.DeleteOrRestore)
             .ChecksProject();
         one.MapGet("/delete", ConfirmAsync);
         MapChange(one, "delete", DeleteAsync);

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Experiments;
 using OrleansMl.Gateway.Mlflow;
 using OrleansMl.Gateway.Security;
@@ -16,7 +15,7 @@ internal static class ExperimentPages
     {
         var lists = pages
             .MapGroup("/experiments")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadExperiments)
             .FiltersByProject();
         lists.MapGet("/", context => Page.WriteAsync<ExperimentRuns>(context));
         lists.MapGet("/runs", context => Page.WriteAsync<ExperimentRuns>(context));
@@ -29,7 +28,7 @@ internal static class ExperimentPages
 
         var run = pages
             .MapGroup("/experiments/runs/{id}")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadExperiments)
             .ChecksProject();
         run.MapGet(
             "/",

@@ -20,7 +20,7 @@ internal static class FederatedPages
                 (string job, HttpContext context) =>
                     Page.WriteAsync<JobView>(context, new() { ["Job"] = job })
             )
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadFederatedJob)
             .On(ResourceKind.FederatedJob, "job");
         foreach (var command in Enum.GetValues<JobCommand>())
             MapCommand(pages, command);
@@ -38,7 +38,7 @@ internal static class FederatedPages
                         new() { ["Job"] = job, ["Command"] = command }
                     )
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlFederatedJob)
             .On(ResourceKind.FederatedJob, "job");
         pages
             .MapPost(
@@ -46,7 +46,7 @@ internal static class FederatedPages
                 (string job, FederatedReader jobs, HttpContext context) =>
                     ChangeAsync(job, command, jobs, context)
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlFederatedJob)
             .On(ResourceKind.FederatedJob, "job")
             .Audited($"federated.{name}", "federated-job", "job");
     }

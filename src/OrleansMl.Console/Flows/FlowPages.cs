@@ -16,7 +16,7 @@ internal static class FlowPages
     {
         pages
             .MapGet("/flows", context => Page.WriteAsync<FlowList>(context))
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadFlows)
             .FiltersByProject();
         pages
             .MapGet(
@@ -24,25 +24,25 @@ internal static class FlowPages
                 (string flow, HttpContext context) =>
                     Page.WriteAsync<FlowView>(context, new() { [nameof(FlowView.Flow)] = flow })
             )
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadFlows)
             .On(ResourceKind.Flow, "flow");
         MapChange(
             pages,
             "run",
-            Permission.Train,
+            OperationAccess.RunFlow,
             (reader, flow, form, stop) =>
                 reader.RunAsync(flow, CommandIds.Take(form["commandId"]), stop)
         );
         MapChange(
             pages,
             "pause",
-            Permission.Operate,
+            OperationAccess.ControlFlow,
             (reader, flow, _, stop) => reader.PauseAsync(flow, paused: true, stop)
         );
         MapChange(
             pages,
             "resume",
-            Permission.Operate,
+            OperationAccess.ControlFlow,
             (reader, flow, _, stop) => reader.PauseAsync(flow, paused: false, stop)
         );
     }
@@ -50,7 +50,7 @@ internal static class FlowPages
     private static void MapChange(
         RouteGroupBuilder pages,
         string name,
-        Permission permission,
+        AccessRequirement requirement,
         Func<FlowReader, string, IFormCollection, CancellationToken, Task> change
     ) =>
         pages
@@ -64,7 +64,7 @@ internal static class FlowPages
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/flows/{flow}");
                 }
             )
-            .Needs(permission, ModelScope.All)
+            .Needs(requirement)
             .On(ResourceKind.Flow, "flow")
             .Audited($"flow.{name}", "flow", "flow");
 }

@@ -17,10 +17,7 @@ internal static class KeyPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        var keys = pages
-            .MapGroup("/keys")
-            .Needs(Permission.Administer, ModelScope.All)
-            .ChecksProject();
+        var keys = pages.MapGroup("/keys").Needs(OperationAccess.ManageKeys).ChecksProject();
         keys.MapGet("/", context => Page.WriteAsync<KeyList>(context)).FiltersByProject();
         keys.MapGet("/new", context => Page.WriteAsync<CreateKey>(context)).FiltersByProject();
         keys.MapPost("/new", CreateAsync).Audited("key.create", "key");

@@ -36,7 +36,7 @@ internal static class LabelingPages
             )
             .OwnerOnly();
         one.MapPost("/functions", RunFunctionsAsync)
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.EditLabeling)
             .Audited("labeling.analyze", "labeling", "labeling");
         one.MapGet(
                 "/export",
@@ -48,7 +48,7 @@ internal static class LabelingPages
                 ) => LabelFiles.ExportAsync(labeling, manual, slots, context)
             )
             .OwnerOnly();
-        MapLabeling(one.MapGroup("").Needs(Permission.Train));
+        MapLabeling(one.MapGroup("").Needs(OperationAccess.LabelRows));
     }
 
     private static void MapLabeling(RouteGroupBuilder one)

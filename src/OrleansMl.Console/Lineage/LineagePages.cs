@@ -19,7 +19,7 @@ internal static class LineagePages
                 (string kind, string name, HttpContext context) =>
                     Page.WriteAsync<LineageView>(context, new() { ["Thing"] = $"{kind}/{name}" })
             )
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadLineage)
             .ChecksProject();
         // The API does not accept the console's session cookie.
         // A lambda, because ASP.NET Core's route analyzer crashes on a method group from another assembly.

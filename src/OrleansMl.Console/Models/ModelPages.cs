@@ -6,7 +6,6 @@ using OrleansMl.Console.Layout;
 using OrleansMl.Console.Models.Playground;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Models;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -30,7 +29,7 @@ internal static class ModelPages
                 (string model, HttpContext context) =>
                     Page.WriteAsync<ModelView>(context, new() { [nameof(ModelView.Model)] = model })
             )
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(OperationAccess.ReadModel);
         pages
             .MapGet(
                 "/models/{model}/versions/{version:int}",
@@ -44,35 +43,35 @@ internal static class ModelPages
                         }
                     )
             )
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(OperationAccess.ReadModel);
         pages
             .MapGet(
                 TryRoute,
                 (string model, int version, HttpContext context) =>
                     WriteTryAsync(model, version, submitted: null, context)
             )
-            .Needs(Permission.Predict, ModelScope.Route);
+            .Needs(OperationAccess.Predict);
         pages
             .MapPost(
                 TryRoute,
                 async (string model, int version, HttpContext context) =>
                     await WriteTryAsync(model, version, await ReadTryFormAsync(context), context)
             )
-            .Needs(Permission.Predict, ModelScope.Route);
+            .Needs(OperationAccess.Predict);
         pages
             .MapGet(
                 "/models/{model}/alias",
                 (string model, HttpContext context) =>
                     Page.WriteAsync<MoveAlias>(context, new() { [nameof(MoveAlias.Model)] = model })
             )
-            .Needs(Permission.Operate, ModelScope.Route);
+            .Needs(OperationAccess.PromoteModel);
         pages
             .MapPost("/models/{model}/alias", MoveAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.PromoteModel)
             .Audited("model.alias.move", "model", "model");
         pages
             .MapPost("/models/{model}/review", DecideAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.PromoteModel)
             .Audited("model.review.decide", "model", "model");
     }
 

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Training;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Search;
 using OrleansMl.Core.Training.Forms;
@@ -35,16 +34,16 @@ internal static class TrainPages
                         ? Page.WriteAsync<ChooseDataset>(context)
                         : Page.WriteAsync<TrainView>(context)
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.SubmitRun)
             .FiltersByProject();
         pages
             .MapPost("/train", StartRunAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.SubmitRun)
             .ChecksProject()
             .Audited("run.submit", "run");
         pages
             .MapPost("/train/search", StartSearchAsync)
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.SubmitTask)
             .ChecksProject()
             .Audited("work.submit", "work");
     }

@@ -17,7 +17,7 @@ internal static class NotebookPages
     {
         var notebook = pages
             .MapGroup("/work/{id}/notebook")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "id");
         notebook.MapGet(
             "/",

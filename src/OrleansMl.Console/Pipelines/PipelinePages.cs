@@ -16,7 +16,7 @@ internal static class PipelinePages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        var pipelines = pages.MapGroup("/pipelines").Needs(Permission.Read, ModelScope.All);
+        var pipelines = pages.MapGroup("/pipelines").Needs(OperationAccess.ReadPipelines);
         pipelines.MapGet("/", context => Page.WriteAsync<PipelineList>(context)).FiltersByProject();
         pipelines.MapGet("/{pipeline}", ShowAsync).On(ResourceKind.Model, "pipeline");
     }

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansMl.Console.Layout;
 using OrleansMl.Contracts;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Projects;
 using OrleansMl.Gateway.Security;
@@ -15,7 +14,7 @@ internal static class ProjectPages
 {
     public static void Map(RouteGroupBuilder pages)
     {
-        var projects = pages.MapGroup("/projects").Needs(Permission.Read, ModelScope.All);
+        var projects = pages.MapGroup("/projects").Needs(OperationAccess.ReadProjects);
         projects.MapGet("/", ListAsync).FiltersByProject();
         projects.MapGet("/{project}", ShowAsync).ChecksProject();
     }

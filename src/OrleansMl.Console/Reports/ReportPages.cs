@@ -7,7 +7,6 @@ using OrleansMl.Console.Security;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Reports;
-using OrleansMl.Core.Work;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Reports;
 using OrleansMl.Gateway.Security;
@@ -37,7 +36,7 @@ internal static class ReportPages
                         hasEmbeddedImages: true
                     )
             )
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(OperationAccess.ReadReport);
         pages
             .MapGet(
                 "/models/{model}/versions/{reference}/report.html",
@@ -45,10 +44,10 @@ internal static class ReportPages
                 (string model, string reference, ModelReports reports, HttpContext context) =>
                     ReportEndpoints.DownloadAsync(model, reference, reports, context)
             )
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(OperationAccess.ReadReport);
         pages
             .MapPost(Route, ComputeAsync)
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.SubmitTask)
             .ChecksProject()
             .Audited("work.submit", "work");
     }
@@ -63,7 +62,7 @@ internal static class ReportPages
     )
     {
         var form = await ConsoleForm.ReadAsync(context);
-        Caller.Require(context, Permission.Train, ResourceKind.Model, model);
+        Caller.Require(context, OperationAccess.SubmitTask.Any, ResourceKind.Model, model);
         var page = form["run"] is [{ } run]
             ? $"runs/{QueryReading.Name(run, "training run")}"
             : $"models/{model}/versions/{version}/report";

@@ -17,11 +17,11 @@ internal static class SchedulePages
     {
         var schedules = pages
             .MapGroup("/schedules")
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadSchedule)
             .On(ResourceKind.Schedule, "schedule");
         schedules
             .MapGet("/", context => Page.WriteAsync<ScheduleList>(context))
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ListSchedules)
             .FiltersByProject();
         schedules.MapGet("/{schedule}", ShowAsync);
         MapChange(
@@ -42,6 +42,7 @@ internal static class SchedulePages
 
         pages
             .MapGet("/jobs/{id}", ShowJobAsync)
+            // Stricter than the API, which also admits predictors.
             .Needs(Permission.Read, ModelScope.Checked)
             .On(ResourceKind.Task, "id");
     }
@@ -79,6 +80,6 @@ internal static class SchedulePages
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/schedules/{schedule}");
                 }
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlSchedule)
             .Audited($"schedule.{name}", "schedule", "schedule");
 }

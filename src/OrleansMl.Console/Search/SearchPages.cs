@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Routing;
 using Orleans;
 using OrleansMl.Console.Layout;
 using OrleansMl.Console.Security;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -22,11 +21,11 @@ internal static class SearchPages
     {
         pages
             .MapGet("/search", context => Page.WriteAsync<StartSearch>(context))
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.SubmitTask)
             .FiltersByProject();
         pages
             .MapPost("/search", StartAsync)
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.SubmitTask)
             .ChecksProject()
             .Audited("work.submit", "work");
     }

@@ -17,7 +17,7 @@ internal static class TopicPages
     {
         var topics = pages
             .MapGroup("/topics")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTopics)
             .On(ResourceKind.Topic, "topic");
         topics.MapGet("/", context => Page.WriteAsync<TopicList>(context)).FiltersByProject();
         topics.MapGet(
@@ -91,7 +91,7 @@ internal static class TopicPages
                     );
                 }
             )
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited($"group.{path.Replace('/', '.')}", "group", "group");
 
     private static GroupId IdOf(string topic, string group) =>

@@ -17,23 +17,23 @@ internal static class RunPages
         pages.MapGet("/runs", context => Page.WriteAsync<RunList>(context)).FiltersByProject();
         pages
             .MapGet("/runs/{id}", (string id, HttpContext context) => Show<RunView>(id, context))
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadRun)
             .On(ResourceKind.Task, "id");
         pages
             .MapGet(
                 "/runs/{id}/cancel",
                 (string id, HttpContext context) => Show<CancelRun>(id, context)
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlRun)
             .On(ResourceKind.Task, "id");
         pages
             .MapPost("/runs/{id}/cancel", CancelAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlRun)
             .On(ResourceKind.Task, "id")
             .Audited("run.cancel", "run", "id");
         pages
             .MapPost("/runs/{id}/resume", ResumeAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlRun)
             .On(ResourceKind.Task, "id")
             .Audited("run.resume", "run", "id");
     }

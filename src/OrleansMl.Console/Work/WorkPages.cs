@@ -15,7 +15,7 @@ internal static class WorkPages
     {
         pages
             .MapGet("/work", context => Page.WriteAsync<WorkList>(context))
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTasks)
             .FiltersByProject();
         pages
             .MapGet(
@@ -23,7 +23,7 @@ internal static class WorkPages
                 (string id, HttpContext context) =>
                     Page.WriteAsync<WorkView>(context, new() { ["Id"] = id })
             )
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "id");
         foreach (var change in Enum.GetValues<WorkChange>())
             MapChange(pages, change);
@@ -38,7 +38,7 @@ internal static class WorkPages
                 (string id, HttpContext context) =>
                     Page.WriteAsync<ChangeWork>(context, new() { ["Id"] = id, ["Change"] = change })
             )
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.ControlTask)
             .On(ResourceKind.Task, "id");
         pages
             .MapPost(
@@ -56,7 +56,7 @@ internal static class WorkPages
                     Page.SeeOther(context, $"{ConsoleEndpoints.Root}/work/{work.Id}");
                 }
             )
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.ControlTask)
             .On(ResourceKind.Task, "id")
             .Audited($"work.{name}", "work", "id");
     }

@@ -98,10 +98,10 @@ internal sealed class WorkReader(IGrainFactory grains, AccessPolicy policy)
 
     /// <summary>Checks whether a viewer may retry or resume a task.</summary>
     public bool MayResume(Caller viewer, string id, string kind) =>
-        policy.Allows(viewer.Grant, Permission.Train, ResourceKind.Task, id)
+        policy.Allows(viewer.Grant, OperationAccess.ControlTask.Any, ResourceKind.Task, id)
         && (
             kind is not (ScriptDocument.Kind or NotebookTasks.Kind or CodeSearchState.Kind)
-            || policy.Allows(viewer.Grant, Permission.RunCode, ResourceKind.Task, id)
+            || policy.Allows(viewer.Grant, OperationAccess.RunCode.Any, ResourceKind.Task, id)
         );
 
     /// <summary>Cancels or resumes a task.</summary>

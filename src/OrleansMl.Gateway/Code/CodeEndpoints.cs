@@ -20,7 +20,7 @@ internal static class CodeEndpoints
         routes
             .MapPost("/api/v1/code", UploadAsync)
             .InArea("Work")
-            .Needs(Permission.RunCode, ModelScope.All)
+            .Needs(OperationAccess.RunCode)
             // An upload belongs to no project; the task that names it does, and is audited.
             .FiltersByProject()
             .NotAudited()
@@ -37,7 +37,7 @@ internal static class CodeEndpoints
         routes
             .MapGet("/api/v1/work/{name}/logs", ReadLogsAsync)
             .InArea("Work")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "name")
             .WithSummary("Read the output of a script or notebook; ?wait=true waits for new output")
             .WithName("readWorkLogs")

@@ -36,7 +36,7 @@ internal static class DatasetEndpoints
             .On(ResourceKind.Dataset, "name");
         datasets
             .MapPost("/{name}/import", ImportAsync)
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.ImportDataset)
             .Audited("dataset.import", "dataset", "name")
             .WithSummary("Import uploaded files as the dataset's next version")
             .TakesTableKeys()
@@ -44,7 +44,7 @@ internal static class DatasetEndpoints
             .Produces<DatasetManifest>(StatusCodes.Status201Created);
         datasets
             .MapPost("/{name}/import-path", ImportPathAsync)
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.ImportDataset)
             .Audited("dataset.import-path", "dataset", "name")
             .WithSummary("Import files from the server's file system, where allowed")
             .WithName("importDatasetPath")

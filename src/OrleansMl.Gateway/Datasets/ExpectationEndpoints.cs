@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
-using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
@@ -38,7 +37,7 @@ internal static class ExpectationEndpoints
             .WithName("forgetExpectationsOfDataset");
         datasets
             .MapPost("/{name}/versions/{version}/verdict", JudgeAsync)
-            .Needs(Permission.Operate)
+            .Needs(OperationAccess.BlockDatasetVersion)
             .Audited("dataset.judge", "dataset", "name")
             .WithSummary(
                 "Block a version to remove its rows from the dataset, or unblock it to restore them"

@@ -9,7 +9,6 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Deletion;
 using OrleansMl.Core.Operations;
 using OrleansMl.Core.Security;
-using OrleansMl.Gateway.OpenApi;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 using OrleansMl.Services.Deletion;
@@ -27,7 +26,7 @@ internal static class DeletionEndpoints
         var api = routes
             .MapGroup("/api/v1")
             .InArea("Deletion")
-            .Needs(Permission.Operate, ModelScope.Checked)
+            .Needs(OperationAccess.DeleteOrRestore)
             .ChecksProject();
         api.MapDelete("/resources/{kind}/{name}", DeleteAsync)
             .Audited("resource.delete", "resource", "name")
@@ -43,7 +42,7 @@ internal static class DeletionEndpoints
             )
             .TakesQuery("purge", "true deletes the resource permanently.", JsonSchemaType.Boolean);
         api.MapGet("/trash", (Delegate)ListAsync)
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadTrash)
             .FiltersByProject()
             .WithSummary("List the trash, newest first")
             .WithName("listTrash");

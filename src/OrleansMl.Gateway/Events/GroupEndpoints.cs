@@ -7,7 +7,6 @@ using OrleansMl.Core.Events;
 using OrleansMl.Core.Security;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
-using OrleansMl.Gateway.Serving;
 
 namespace OrleansMl.Gateway.Events;
 
@@ -19,7 +18,7 @@ internal static class GroupEndpoints
         var topic = routes
             .MapGroup("/api/v1/topics/{topic}")
             .InArea("Events")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTopics)
             .On(ResourceKind.Topic, "topic")
             .OwnerOnly();
         topic
@@ -34,13 +33,13 @@ internal static class GroupEndpoints
             .WithSummary("List a topic's consumer groups, including subscriptions and bridges");
         topic
             .MapPut("/groups/{group}", PutGroupAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.put", "group", "group")
             .WithSummary("Create or update a group of external consumers")
             .Accepts<ConsumerGroupSpec>("application/json");
         topic
             .MapPut("/subscriptions/{group}", PutSubscriptionAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("subscription.put", "subscription", "group")
             .WithSummary("Subscribe a model to make a prediction for each event of the topic")
             .Accepts<SubscriptionSpec>("application/json", "application/yaml");
@@ -68,12 +67,12 @@ internal static class GroupEndpoints
                     return TypedResults.NoContent();
                 }
             )
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.delete", "group", "group")
             .WithSummary("Delete a consumer group and its dead letters");
         group
             .MapPost("/pause", PauseAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.pause", "group", "group")
             .WithSummary("Pause delivery to a consumer group")
             .Accepts<PauseRequest>("application/json");
@@ -88,13 +87,13 @@ internal static class GroupEndpoints
                         context.RequestAborted
                     )
             )
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.resume", "group", "group")
             .WithSummary("Resume delivery from the group's current position")
             .TakesNoBody();
         group
             .MapPost("/seek", SeekAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.seek", "group", "group")
             .WithSummary("Move a consumer group to a given position or time")
             .Accepts<SeekRequest>("application/json");
@@ -104,13 +103,13 @@ internal static class GroupEndpoints
             .TakesPage();
         group
             .MapPost("/dead/retry", RetryDeadAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.dead.retry", "group", "group")
             .WithSummary("Retry dead letters")
             .Accepts<DeadLetterSelection>("application/json");
         group
             .MapPost("/dead/discard", DiscardDeadAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlConsumerGroup)
             .Audited("group.dead.discard", "group", "group")
             .WithSummary("Remove dead letters")
             .Accepts<DeadLetterSelection>("application/json");

@@ -23,7 +23,7 @@ internal static class TopicEndpoints
         var topics = routes
             .MapGroup("/api/v1/topics")
             .InArea("Events")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTopics)
             .On(ResourceKind.Topic, "topic");
         topics.MapGet("", ListAsync).FiltersByProject().WithSummary("List topics");
         topics

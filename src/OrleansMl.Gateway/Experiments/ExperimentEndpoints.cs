@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts.Experiments;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 
@@ -17,7 +16,7 @@ internal static class ExperimentEndpoints
         var experiments = routes
             .MapGroup("/api/v1/experiments")
             .InArea("Experiments")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadExperiments)
             .FiltersByProject();
 
         experiments

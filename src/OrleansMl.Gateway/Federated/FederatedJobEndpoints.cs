@@ -8,7 +8,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Federated;
 using OrleansMl.Contracts.Operations;
 using OrleansMl.Contracts.Trust;
-using OrleansMl.Core.Federated;
 using OrleansMl.Core.Operations;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -28,17 +27,17 @@ internal static class FederatedJobEndpoints
         var jobs = routes
             .MapGroup("/api/v1/federated/jobs")
             .InArea("Federated jobs")
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadFederatedJob)
             .On(ResourceKind.FederatedJob, "job");
         jobs.MapPost("/", SubmitAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlFederatedJob)
             .ChecksProject()
             .Audited("federated.submit", Kind)
             .WithSummary("Submit a federated job")
             .Accepts<string>("application/json", DocumentText.Types)
             .Produces<FederatedJobSnapshot>(StatusCodes.Status202Accepted);
         jobs.MapPut("/{job}", ChangeAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlFederatedJob)
             .Audited("federated.change", Kind, "job")
             .WithSummary(
                 "Update a federated job, effective from its next round; If-Match holds the expected revision"
@@ -51,7 +50,7 @@ internal static class FederatedJobEndpoints
         routes
             .MapPost("/api/v1/federated/check", CheckAsync)
             .InArea("Federated jobs")
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadFederatedJob)
             .ChecksProject()
             .WithSummary("Preview a federated job's definition without changing anything")
             .WithName("checkFederatedJob")
@@ -111,7 +110,7 @@ internal static class FederatedJobEndpoints
                         );
                     }
                 )
-                .Needs(Permission.Train, ModelScope.Checked)
+                .Needs(OperationAccess.ControlFederatedJob)
                 .Audited($"federated.{name}", Kind, "job")
                 .WithSummary(summary)
                 .TakesNoBody();

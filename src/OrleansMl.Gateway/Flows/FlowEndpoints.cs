@@ -34,7 +34,7 @@ internal static class FlowEndpoints
         var flows = routes
             .MapGroup("/api/v1/flows")
             .InArea("Flows")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadFlows)
             .On(ResourceKind.Flow, "flow");
         flows
             .MapGet("/", ListAsync)
@@ -43,7 +43,7 @@ internal static class FlowEndpoints
             .TakesPage();
         flows
             .MapPut("/{flow}", SetAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlFlow)
             .Audited("flow.set", "flow", "flow")
             .WithSummary("Create or replace a flow")
             .TakesQuery(
@@ -65,7 +65,7 @@ internal static class FlowEndpoints
                 "/{flow}/pause",
                 (string flow, HttpContext context) => PauseAsync(flow, true, context)
             )
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlFlow)
             .Audited("flow.pause", "flow", "flow")
             .WithSummary("Pause a flow")
             .TakesNoBody();
@@ -74,13 +74,13 @@ internal static class FlowEndpoints
                 "/{flow}/resume",
                 (string flow, HttpContext context) => PauseAsync(flow, false, context)
             )
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlFlow)
             .Audited("flow.resume", "flow", "flow")
             .WithSummary("Resume a paused flow; runs missed while it was paused are skipped")
             .TakesNoBody();
         flows
             .MapPost("/{flow}/run", RunAsync)
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.RunFlow)
             .Audited("flow.run", "flow", "flow")
             .WithSummary("Run a flow now; repeating a ?commandId= returns the same run")
             .TakesCommandId()
@@ -88,14 +88,14 @@ internal static class FlowEndpoints
             .Produces<ScheduleFiring>(StatusCodes.Status202Accepted);
         flows
             .MapPost("/{flow}/backfill", BackfillAsync)
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.RunFlow)
             .Audited("flow.backfill", "flow", "flow")
             .WithSummary("Backfill a flow over past dataset versions or schedule times")
             .Accepts<FlowBackfill>("application/json")
             .Produces<WorkSnapshot>(StatusCodes.Status202Accepted);
         flows
             .MapDelete("/{flow}", DeleteAsync)
-            .Needs(Permission.Operate, ModelScope.All)
+            .Needs(OperationAccess.ControlFlow)
             .Audited("flow.delete", "flow", "flow")
             .WithSummary("Delete a flow; its active runs continue");
     }

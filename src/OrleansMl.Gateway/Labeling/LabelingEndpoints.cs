@@ -41,7 +41,7 @@ internal static class LabelingEndpoints
             .Produces<CatalogPage>();
         labelings
             .MapPut("/{labeling}", SaveAsync)
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.EditLabeling)
             .Audited("labeling.save", "labeling", "labeling")
             .WithSummary(
                 "Create or update a labeling; to analyze or apply it, submit a 'label-analysis' or 'label' task"

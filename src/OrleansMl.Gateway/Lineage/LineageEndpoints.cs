@@ -23,7 +23,7 @@ internal static class LineageEndpoints
         var lineage = routes
             .MapGroup("/api/v1/lineage")
             .InArea("Lineage")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadLineage)
             .ChecksProject();
         lineage
             .MapGet("/{kind}/{name}", GetAsync)

@@ -29,7 +29,7 @@ internal static class ModelEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .InArea("Models")
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(OperationAccess.ReadModel);
         models
             .MapGet("/", ListAsync)
             .Needs(Permission.Read, ModelScope.All)
@@ -59,13 +59,13 @@ internal static class ModelEndpoints
             );
         models
             .MapPut("/{model}/aliases/{alias}", MoveAliasAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.PromoteModel)
             .Audited("model.alias.move", "model", "model")
             .WithSummary("Point an alias at a version")
             .Accepts<AliasMoveRequest>("application/json");
         models
             .MapDelete("/{model}/aliases/{alias}", RemoveAliasAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.PromoteModel)
             .Audited("model.alias.remove", "model", "model")
             .WithSummary("Remove an alias")
             .TakesCommandId()

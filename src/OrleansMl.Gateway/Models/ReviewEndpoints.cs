@@ -30,13 +30,13 @@ internal static class ReviewEndpoints
             .Accepts<ProposalRequest>("application/json");
         models
             .MapPost("/versions/{reference}/approve", ApproveAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.PromoteModel)
             .Audited("model.approve", "model", "model")
             .WithSummary("Approve a proposed version, and point the alias champion at it")
             .Accepts<ProposalRequest>("application/json");
         models
             .MapPost("/versions/{reference}/decline", DeclineAsync)
-            .Needs(Permission.Operate, ModelScope.Route)
+            .Needs(OperationAccess.PromoteModel)
             .Audited("model.decline", "model", "model")
             .WithSummary("Decline a proposed version")
             .Accepts<ProposalRequest>("application/json");

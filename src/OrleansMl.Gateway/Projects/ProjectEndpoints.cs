@@ -28,7 +28,7 @@ internal static class ProjectEndpoints
             .ClusterWide();
         projects
             .MapGet("/", (Delegate)ListAsync)
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadProjects)
             .FiltersByProject()
             .WithSummary("List the projects that the caller may read");
         projects
@@ -41,7 +41,7 @@ internal static class ProjectEndpoints
             .Produces<ProjectChangeResult>(StatusCodes.Status201Created);
         projects
             .MapGet("/{project}", GetAsync)
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadProjects)
             .ChecksProject()
             .WithSummary("Show a project's quotas, usage and shares");
         projects

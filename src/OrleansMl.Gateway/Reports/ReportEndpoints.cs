@@ -6,7 +6,6 @@ using Microsoft.OpenApi;
 using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Reports;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Reports.Rendering;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -26,7 +25,7 @@ internal static class ReportEndpoints
         var version = routes
             .MapGroup("/api/v1/models/{model}/versions/{reference}")
             .InArea("Models")
-            .Needs(Permission.Read, ModelScope.Route);
+            .Needs(OperationAccess.ReadReport);
         version
             .MapGet("/report", ReadAsync)
             .WithSummary(

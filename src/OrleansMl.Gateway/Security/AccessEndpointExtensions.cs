@@ -13,9 +13,14 @@ public static class AccessEndpointExtensions
         ModelScope scope = ModelScope.None
     )
         where TBuilder : IEndpointConventionBuilder =>
-        scope == ModelScope.Route
-            ? builder.WithMetadata(new AccessRequirement(any, scope), RouteResource.Model)
-            : builder.WithMetadata(new AccessRequirement(any, scope));
+        builder.Needs(new AccessRequirement(any, scope));
+
+    /// <summary>Declares a requirement that the API and the console share; see <see cref="OperationAccess"/>.</summary>
+    internal static TBuilder Needs<TBuilder>(this TBuilder builder, AccessRequirement requirement)
+        where TBuilder : IEndpointConventionBuilder =>
+        requirement.Scope == ModelScope.Route
+            ? builder.WithMetadata(requirement, RouteResource.Model)
+            : builder.WithMetadata(requirement);
 
     /// <summary>Declares that a route value names the resource; callers need the permission in its project.</summary>
     public static TBuilder On<TBuilder>(this TBuilder builder, ResourceKind kind, string value)

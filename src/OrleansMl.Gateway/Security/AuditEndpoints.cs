@@ -20,7 +20,7 @@ internal static class AuditEndpoints
     public static void Map(IEndpointRouteBuilder routes) =>
         routes
             .MapGet("/api/v1/audit", ListAsync)
-            .Needs(Permission.Administer, ModelScope.All)
+            .Needs(OperationAccess.ReadAuditLog)
             .FiltersByProject()
             .InArea("Trust")
             .WithSummary(

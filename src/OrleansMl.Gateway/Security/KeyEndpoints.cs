@@ -23,7 +23,7 @@ internal static class KeyEndpoints
         var keys = routes
             .MapGroup("/api/v1/keys")
             .InArea("Trust")
-            .Needs(Permission.Administer, ModelScope.All)
+            .Needs(OperationAccess.ManageKeys)
             .ChecksProject();
         keys.MapGet("/", (Delegate)ListAsync)
             .FiltersByProject()

@@ -111,7 +111,7 @@ internal static class InferenceEndpoints
         foreach (var route in new[] { infer, inferVersion })
             route
                 .WithMetadata(QuickEndpoint.Metadata, ServedCall.Metadata)
-                .Needs(Permission.Predict, ModelScope.Route)
+                .Needs(OperationAccess.Predict)
                 .TakesBody(typeof(InferBody))
                 .TakesBody(typeof(Stream), InferenceResponder.OctetStream)
                 .TakesBody(typeof(Stream), MediaBody.ImageType)

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansMl.Contracts.Serving;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -32,7 +31,7 @@ internal static class PredictEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .WithTags("Predictions")
-            .Needs(Permission.Predict, ModelScope.Route);
+            .Needs(OperationAccess.Predict);
 
         // As parameters, services would cost each request a scope of its own.
         var service = new Lazy<InferenceService>(

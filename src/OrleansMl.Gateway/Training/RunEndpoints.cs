@@ -39,10 +39,10 @@ internal static class RunEndpoints
         var runs = routes
             .MapGroup("/api/v1/runs")
             .InArea("Runs")
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadRun)
             .On(ResourceKind.Task, "id");
         runs.MapPost("/", SubmitAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.SubmitRun)
             .ChecksProject()
             .Audited("run.submit", "run")
             .WithSummary("Submit a training run")
@@ -109,12 +109,12 @@ internal static class RunEndpoints
             .TakesHeader("Last-Event-ID", "The position from which an interrupted stream resumes.")
             .Produces<TrainingEvent>(StatusCodes.Status200OK, "text/event-stream");
         runs.MapPost("/{id}/cancel", CancelAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlRun)
             .Audited("run.cancel", "run", "id")
             .WithSummary("Cancel a run")
             .TakesNoBody();
         runs.MapPost("/{id}/resume", ResumeAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlRun)
             .Audited("run.resume", "run", "id")
             .WithSummary("Resume a failed or cancelled run from its latest checkpoint")
             .TakesNoBody();

@@ -9,7 +9,6 @@ using OrleansMl.Contracts.Trust;
 using OrleansMl.Contracts.Work;
 using OrleansMl.Core.Artifacts;
 using OrleansMl.Core.Operations;
-using OrleansMl.Core.Work;
 using OrleansMl.Gateway.Models;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -29,7 +28,7 @@ internal static class WorkEndpoints
             .MapGroup("/api/v1/work")
             .InArea("Work")
             // Documents and results are the kinds' own, and may tell of any model.
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadTasks)
             .On(ResourceKind.Task, "name");
         work.MapGet("/", ListAsync)
             .FiltersByProject()
@@ -39,7 +38,7 @@ internal static class WorkEndpoints
             .TakesQuery("status", "Only tasks in this phase.", isList: true);
         // Named as below: to OpenAPI one path can't have two names for its parameter.
         work.MapPost("/{name}", SubmitAsync)
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.SubmitTask)
             .ChecksProject()
             .Audited("work.submit", "work")
             .WithSummary("Submit a task of the named kind with its definition")
@@ -84,7 +83,7 @@ internal static class WorkEndpoints
                 (string name, HttpContext context) =>
                     Grain(name, context).CancelAsync(context.RequestAborted)
             )
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.ControlTask)
             .Audited("work.cancel", "work", "name")
             .WithSummary("Cancel a task")
             .TakesNoBody();
@@ -93,7 +92,7 @@ internal static class WorkEndpoints
                 (string name, HttpContext context) =>
                     Grain(name, context).ResumeAsync(context.RequestAborted)
             )
-            .Needs(Permission.Train, ModelScope.All)
+            .Needs(OperationAccess.ControlTask)
             .Audited("work.resume", "work", "name")
             .WithSummary("Resume a failed or cancelled task from its latest checkpoint")
             .TakesNoBody();

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using OrleansMl.Contracts.Labeling.Manual;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Datasets;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
@@ -32,7 +31,7 @@ internal static class ManualLabelEndpoints
             .TakesQuery("count", CountText, JsonSchemaType.Integer);
         labeling
             .MapPost("/{labeling}/labels", SetAsync)
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.LabelRows)
             .Audited("labeling.label", "labeling", "labeling")
             .WithSummary("Set, skip, remove or review labels as the caller")
             .TakesBody(typeof(LabelChangeRequest));
@@ -58,7 +57,7 @@ internal static class ManualLabelEndpoints
     {
         labeling
             .MapPost("/{labeling}/labels/import", LabelFiles.ImportAsync)
-            .Needs(Permission.Train)
+            .Needs(OperationAccess.LabelRows)
             .Audited("labeling.import", "labeling", "labeling")
             .WithSummary("Import labels from a CSV, Excel, JSON or Parquet file")
             .TakesQuery("name", "The file name to show in messages.")

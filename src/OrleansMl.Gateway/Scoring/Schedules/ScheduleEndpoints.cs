@@ -32,17 +32,17 @@ internal static class ScheduleEndpoints
         var schedules = routes
             .MapGroup("/api/v1/schedules")
             .InArea("Schedules")
-            .Needs(Permission.Read, ModelScope.Checked)
+            .Needs(OperationAccess.ReadSchedule)
             .On(ResourceKind.Schedule, "schedule");
         schedules
             .MapGet("/", ListAsync)
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ListSchedules)
             .FiltersByProject()
             .WithSummary("List schedules, newest first")
             .TakesPage();
         schedules
             .MapPut("/{schedule}", SetAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.set", "schedule", "schedule")
             .WithSummary(
                 "Create or replace a schedule, provided that its scoring job can currently run"
@@ -72,7 +72,7 @@ internal static class ScheduleEndpoints
                 "/{schedule}/pause",
                 (string schedule, HttpContext context) => PauseAsync(schedule, true, context)
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.pause", "schedule", "schedule")
             .WithSummary("Pause a schedule")
             .TakesNoBody();
@@ -81,13 +81,13 @@ internal static class ScheduleEndpoints
                 "/{schedule}/resume",
                 (string schedule, HttpContext context) => PauseAsync(schedule, false, context)
             )
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.resume", "schedule", "schedule")
             .WithSummary("Resume a paused schedule; firings missed while it was paused are skipped")
             .TakesNoBody();
         schedules
             .MapPost("/{schedule}/run", RunAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.run", "schedule", "schedule")
             .WithSummary("Fire a schedule now; repeating a ?commandId= returns the same firing")
             .TakesNoBody()
@@ -95,7 +95,7 @@ internal static class ScheduleEndpoints
             .Produces<ScheduleFiring>(StatusCodes.Status202Accepted);
         schedules
             .MapDelete("/{schedule}", DeleteAsync)
-            .Needs(Permission.Train, ModelScope.Checked)
+            .Needs(OperationAccess.ControlSchedule)
             .Audited("schedule.delete", "schedule", "schedule")
             .WithSummary("Delete a schedule; its active jobs continue");
     }

@@ -8,7 +8,6 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Models;
 using OrleansMl.Contracts.Serving;
 using OrleansMl.Contracts.Serving.Explanations;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Core.Explanations;
 using OrleansMl.Gateway.Limits;
 using OrleansMl.Gateway.Operations;
@@ -27,7 +26,7 @@ internal static class ShapEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .WithTags("Predictions")
-            .Needs(Permission.Predict, ModelScope.Route);
+            .Needs(OperationAccess.Predict);
         models
             .MapPost(
                 "/{model}/shap",

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using OrleansMl.Contracts.Trust;
 using OrleansMl.Gateway.Operations;
 using OrleansMl.Gateway.Security;
 
@@ -17,7 +16,7 @@ internal static class InvocationEndpoints
         var models = routes
             .MapGroup("/api/v1/models")
             .WithTags("Predictions")
-            .Needs(Permission.Predict, ModelScope.Route)
+            .Needs(OperationAccess.Predict)
             .WithMetadata(ServedCall.Metadata);
         models
             .MapPost(

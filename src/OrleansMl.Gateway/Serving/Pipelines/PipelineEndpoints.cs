@@ -23,7 +23,7 @@ internal static class PipelineEndpoints
         var pipelines = routes
             .MapGroup("/api/v1/pipelines")
             .InArea("Pipelines")
-            .Needs(Permission.Read, ModelScope.All)
+            .Needs(OperationAccess.ReadPipelines)
             .On(ResourceKind.Model, "pipeline");
         pipelines
             .MapGet("/", ListAsync)
