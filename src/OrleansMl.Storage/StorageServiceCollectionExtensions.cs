@@ -197,7 +197,6 @@ public static class StorageServiceCollectionExtensions
         );
         services.AddSingleton<IArtifactPeerResponder, ArtifactPeerResponder>();
         services.AddSingleton<ArtifactCollector>();
-        services.AddAlias<IArtifactCollector, ArtifactCollector>();
         services.AddHostedService(provider => provider.GetRequiredService<ArtifactCollector>());
         return services;
     }

@@ -122,7 +122,7 @@ public sealed class StorageOptionsTests
             var store = provider.GetRequiredService<IArtifactStore>();
             Assert.IsType(expected, store);
             Assert.Same(store, provider.GetRequiredService<ILocalArtifacts>());
-            Assert.NotNull(provider.GetRequiredService<IArtifactCollector>());
+            Assert.NotNull(provider.GetRequiredService<ArtifactCollector>());
             Assert.NotNull(provider.GetRequiredService<IArtifactPeerResponder>());
             Assert.NotNull(provider.GetRequiredService<IOrleansDatabase>());
         }

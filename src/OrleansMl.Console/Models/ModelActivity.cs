@@ -29,7 +29,4 @@ public sealed record ModelActivity(
 
     /// <summary>Whether somebody should look at it.</summary>
     public bool IsTroubled => Alerts is not null || Problem is not null || IsFailing;
-
-    /// <summary>Its state in a word and in a sentence.</summary>
-    public ModelHealth Health => ModelHealth.Of(this);
 }

@@ -63,9 +63,6 @@ public abstract partial class LiveView : ComponentBase, IDisposable
     [Inject]
     private ILogger<LiveView> Logger { get; set; } = null!;
 
-    /// <summary>How often it is read.</summary>
-    protected TimeSpan Refresh => TimeSpan.FromSeconds(Options.Value.RefreshSeconds);
-
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -3,9 +3,6 @@ namespace OrleansMl.Core.Features;
 /// <summary>A view's events by key, in a file that never changes and of which the system keeps in memory what is looked at. Thread-safe.</summary>
 public interface IFeatureFile
 {
-    /// <summary>How much it holds.</summary>
-    FeatureFileMetadata Facts { get; }
-
     /// <summary>How its events lie.</summary>
     FeatureLayout Layout { get; }
 

@@ -22,9 +22,6 @@ public interface IRegistryStore
         CancellationToken cancellationToken
     );
 
-    /// <summary>Deletes a version, or the model with all its versions if the version is null.</summary>
-    Task DeleteAsync(string model, int? version, CancellationToken cancellationToken);
-
     /// <summary>Lists the versions of some models.</summary>
     Task<IReadOnlyList<RegisteredVersionRecord>> ListVersionsAsync(
         IReadOnlyCollection<string> models,

@@ -50,9 +50,6 @@ public sealed record ReportContext
     /// <summary>Opens the ONNX file.</summary>
     public Func<Stream> OpenOnnx { get; init; } = () => Stream.Null;
 
-    /// <summary>Opens the weights, in safetensors format; null if the version has none.</summary>
-    public Func<Stream>? OpenWeights { get; init; }
-
     /// <summary>The dataset version of <see cref="Evaluated"/>, with its statistics; null if no rows are available.</summary>
     public DatasetManifest? Dataset { get; init; }
 

@@ -12,15 +12,7 @@ public static class BlankTensor
     // texts refuse that.
     private static ReadOnlySpan<byte> Zero => [1, 0, 0, 0, (byte)'0'];
 
-    /// <summary>Numbers are 0, truth values false, texts "0"; every variable dimension is 1.</summary>
-    /// <exception cref="InvalidInputException">One row alone has more bytes than a tensor may have.</exception>
-    public static InferenceTensor Of(TensorSignature input)
-    {
-        ArgumentNullException.ThrowIfNull(input);
-        return Of(input, [.. input.Shape.Select(dimension => dimension < 0 ? 1 : dimension)]);
-    }
-
-    /// <summary>The same in a shape of the caller's choice.</summary>
+    /// <summary>Creates a tensor whose numbers are 0, booleans false and strings "0".</summary>
     /// <exception cref="InvalidInputException">It has more bytes than a tensor may have.</exception>
     public static InferenceTensor Of(TensorSignature input, IReadOnlyList<long> shape)
     {

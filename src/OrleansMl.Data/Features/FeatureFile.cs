@@ -49,14 +49,12 @@ internal sealed unsafe class FeatureFile : IFeatureFile
                 BinaryPrimitives.ReadUInt64LittleEndian(entry[sizeof(long)..]) - 1
             );
         }
-        Facts = JsonSerializer.Deserialize<FeatureFileMetadata>(
+        var metadata = JsonSerializer.Deserialize<FeatureFileMetadata>(
             Span(places + (parts * FeatureFiles.EntrySize), facts),
             ContractsJson.Options
         )!;
-        Layout = new FeatureLayout(Facts.Kinds, Facts.HasKnown);
+        Layout = new FeatureLayout(metadata.Kinds, metadata.HasKnown);
     }
-
-    public FeatureFileMetadata Facts { get; }
 
     public FeatureLayout Layout { get; }
 

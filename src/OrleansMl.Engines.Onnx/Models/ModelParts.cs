@@ -9,12 +9,10 @@ internal sealed class ModelParts
 {
     private readonly ModelSourceFile _model;
     private readonly Dictionary<string, ModelSourceFile> _others;
-    private readonly long _maxBytes;
 
-    private ModelParts(IReadOnlyList<ModelSourceFile> files, long maxBytes)
+    private ModelParts(IReadOnlyList<ModelSourceFile> files)
     {
         _model = files[0];
-        _maxBytes = maxBytes;
         _others = files.Skip(1).ToDictionary(file => Normalise(file.Name));
     }
 
@@ -33,7 +31,7 @@ internal sealed class ModelParts
         long maxBytes
     )
     {
-        var parts = new ModelParts(files, maxBytes);
+        var parts = new ModelParts(files);
         parts.Check(tensors);
         var pieces = parts.Rewrite(OnnxMessage.Model, model, 0);
         var bytes = pieces.Sum(piece => piece.Length);

@@ -16,10 +16,6 @@ internal static class ScoringSpecs
     private const int MaxCatalogErrorLength = 500;
     private const int MaxChunkRows = 1_000_000;
 
-    /// <summary>Statuses of jobs that have not ended.</summary>
-    public static IReadOnlyCollection<string> ActiveStatuses { get; } =
-    [nameof(InferenceJobPhase.Queued), nameof(InferenceJobPhase.Running)];
-
     /// <exception cref="InvalidInputException">The id or the spec is invalid.</exception>
     public static void Check(string id, InferenceJobSpec spec, int maxChunks)
     {

@@ -49,13 +49,7 @@ internal sealed partial class ReportBuilder(
     {
         var version = subject.Version;
         using var onnx = await artifacts.AcquireAsync(version.Onnx, stop);
-        using var weights = version.Weights is { } id
-            ? await artifacts.AcquireAsync(id, stop)
-            : null;
-        var context = await CreateContextAsync(subject, request, worker, onnx, stop) with
-        {
-            OpenWeights = weights is null ? null : () => File.OpenRead(weights.Path),
-        };
+        var context = await CreateContextAsync(subject, request, worker, onnx, stop);
 
         var general = new SectionWriter("report");
         if (subject.Dataset is not { } dataset)

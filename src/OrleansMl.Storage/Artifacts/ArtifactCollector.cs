@@ -17,7 +17,7 @@ internal sealed partial class ArtifactCollector(
     ArtifactCollectorOptions options,
     TimeProvider time,
     ILogger<ArtifactCollector> logger
-) : BackgroundService, IArtifactCollector
+) : BackgroundService
 {
     private const int BatchSize = 500;
     private PeriodicTimer? _timer;

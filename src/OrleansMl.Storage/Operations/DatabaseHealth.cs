@@ -12,7 +12,6 @@ internal sealed class DatabaseHealth(
 {
     public async Task<DatabaseStatus> CheckAsync(CancellationToken cancellationToken)
     {
-        var started = time.GetTimestamp();
         var limit = TimeSpan.FromSeconds(options.Value.HealthTimeoutSeconds);
         using var deadline = new CancellationTokenSource(limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(
@@ -22,7 +21,7 @@ internal sealed class DatabaseHealth(
         try
         {
             await AskAsync(either.Token);
-            return new DatabaseStatus(true, "", time.GetElapsedTime(started));
+            return new DatabaseStatus(true, "");
         }
         catch (DbException e)
         {
@@ -53,10 +52,6 @@ internal sealed class DatabaseHealth(
         }
 
         DatabaseStatus Away(string reason) =>
-            new(
-                false,
-                $"The database {database.Location} is unavailable: {reason}",
-                time.GetElapsedTime(started)
-            );
+            new(false, $"The database {database.Location} is unavailable: {reason}");
     }
 }

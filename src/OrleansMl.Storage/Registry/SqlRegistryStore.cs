@@ -81,25 +81,6 @@ internal sealed class SqlRegistryStore(Database database) : IRegistryStore
             cancellationToken
         );
 
-    public Task DeleteAsync(string model, int? version, CancellationToken cancellationToken) =>
-        database.TransactAsync(
-            "delete from the registry",
-            (connection, token) =>
-                version is { } number
-                    ? connection.RunAsync(
-                        $"DELETE FROM oml_registered_version {OneVersion}",
-                        token,
-                        ("model", model),
-                        ("version", number)
-                    )
-                    : connection.RunAsync(
-                        "DELETE FROM oml_registered_version WHERE model = @model; DELETE FROM oml_registered_model WHERE model = @model",
-                        token,
-                        ("model", model)
-                    ),
-            cancellationToken
-        );
-
     public async Task<IReadOnlyList<RegisteredVersionRecord>> ListVersionsAsync(
         IReadOnlyCollection<string> models,
         CancellationToken cancellationToken

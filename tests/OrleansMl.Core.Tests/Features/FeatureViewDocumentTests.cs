@@ -2,6 +2,7 @@ using OrleansMl.Contracts;
 using OrleansMl.Contracts.Datasets;
 using OrleansMl.Core.Documents;
 using OrleansMl.Core.Features;
+using OrleansMl.Core.Tests.Training.Configuration;
 
 namespace OrleansMl.Core.Tests.Features;
 

@@ -78,9 +78,10 @@ public abstract class RegistryStoresContract(DatabaseProvider provider, Postgres
         Assert.Equal(8, (await registry.FindByNameAsync("A", Token))!.Tags.Count);
         Assert.Equal(8, Assert.Single(await registry.ListVersionsAsync(["a"], Token)).Tags.Count);
         Assert.Equal(8, Assert.Single(await logged.ListAsync(7, Token)).Tags.Count);
-        await registry.DeleteAsync("a", version: null, Token);
-        Assert.Null(await registry.FindVersionAsync("a", 1, Token));
-        Assert.Equal("a-2", Assert.Single(await registry.ListAsync(Token)).Model);
+        Assert.Equal(
+            ["a", "a-2"],
+            (await registry.ListAsync(Token)).Select(model => model.Model).Order()
+        );
     }
 
     [Fact]

@@ -16,9 +16,6 @@ public sealed class RowFeatures
         _words = words;
     }
 
-    /// <summary>The number of rows.</summary>
-    public int Rows => _words.Length;
-
     /// <summary>The number of dense values per row.</summary>
     internal int Width { get; }
 

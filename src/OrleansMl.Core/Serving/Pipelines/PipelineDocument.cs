@@ -8,9 +8,8 @@ namespace OrleansMl.Core.Serving.Pipelines;
 /// <summary>A pipeline as written, in YAML or JSON: sound in form, not yet checked against the models that it names.</summary>
 public sealed class PipelineDocument : IUsesResources
 {
-    private PipelineDocument(string text, PipelineContent content, DocumentReading reading)
+    private PipelineDocument(PipelineContent content, DocumentReading reading)
     {
-        Text = text;
         Content = content;
         Reading = reading;
         Models =
@@ -18,9 +17,6 @@ public sealed class PipelineDocument : IUsesResources
             .. content.Steps.SelectMany(step => step.Calls).Select(call => call.Model).Distinct(),
         ];
     }
-
-    /// <summary>As written.</summary>
-    public string Text { get; }
 
     /// <summary>The models that its steps name.</summary>
     public IReadOnlyList<ModelStepReference> Models { get; }
@@ -39,7 +35,7 @@ public sealed class PipelineDocument : IUsesResources
             text,
             PipelineLimits.Document,
             (PipelineContent content, DocumentReading reading) =>
-                new PipelineDocument(text, content, reading),
+                new PipelineDocument(content, reading),
             out document,
             out errors
         );

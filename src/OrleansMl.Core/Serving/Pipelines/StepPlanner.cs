@@ -283,7 +283,7 @@ internal sealed class StepPlanner(
             return builder.AddDecision(
                 Node(name, met, operands) with
                 {
-                    Condition = new Condition(text, root),
+                    Condition = new Condition(root),
                 }
             );
         }

@@ -19,9 +19,6 @@ public sealed class ServingCounters(TimeProvider time)
         return _versions.GetOrAdd(version, new VersionCounters(version, time));
     }
 
-    /// <summary>A version's counters, if it was ever called here.</summary>
-    public VersionCounters? Find(ModelVersionId version) => _versions.GetValueOrDefault(version);
-
     /// <summary>All counters, in no order.</summary>
     public IReadOnlyCollection<VersionCounters> All => [.. _versions.Values];
 

@@ -188,7 +188,6 @@ internal sealed class ImageTable : ITable, IImageFiles
                     unread.Add(
                         new UnreadCell(
                             row,
-                            batch.Lines[row],
                             column.Name,
                             CellPlace.Shorten(written),
                             ColumnKind.ImageFile

@@ -90,7 +90,6 @@ internal sealed class OpenTable : ITable
                         unread.Add(
                             new UnreadCell(
                                 rows,
-                                file.Line,
                                 columns[c].Name,
                                 CellPlace.Shorten(cell),
                                 columns[c].Kind!.Value

@@ -92,22 +92,6 @@ public sealed class FixedPointSum : IDisposable
         );
     }
 
-    /// <summary>Adds another sum of the same scale.</summary>
-    public void Add(FixedPointSum other)
-    {
-        ArgumentNullException.ThrowIfNull(other);
-        if (other.Elements != Elements)
-            throw new ArgumentException(
-                $"Cannot combine sums of different lengths: expected {Elements} elements, got {other.Elements}.",
-                nameof(other)
-            );
-        for (var window = 0; window < _begun.Length; window++)
-        {
-            var (offset, _) = RoundWindow.At(window, Elements);
-            Add(offset, other.Window(window));
-        }
-    }
-
     /// <summary>Adds sums of the same scale, wrapping.</summary>
     /// <param name="offset">The first one's element.</param>
     /// <param name="sums">Of some updates.</param>

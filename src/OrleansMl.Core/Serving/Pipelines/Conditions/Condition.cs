@@ -2,8 +2,8 @@ using OrleansMl.Core.Documents.Expressions;
 
 namespace OrleansMl.Core.Serving.Pipelines.Conditions;
 
-/// <summary>A condition on rows, as written, and what decides it.</summary>
-internal sealed record Condition(string Text, ConditionNode Root)
+/// <summary>A parsed condition on rows.</summary>
+internal sealed record Condition(ConditionNode Root)
 {
     /// <summary>What conditions may speak of.</summary>
     public static ExpressionLanguage Language { get; } =

@@ -42,7 +42,7 @@ public sealed class FixedPointSumTests
                     {
                         using var leaf = new FixedPointSum(elements);
                         leaf.AddMany(Slices(group), Bits, workers);
-                        root.Add(leaf);
+                        root.Add(0, Read(leaf));
                     }
                     Assert.Equal(Read(plain), Read(root));
                 },

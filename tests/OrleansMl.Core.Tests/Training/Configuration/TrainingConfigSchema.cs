@@ -1,11 +1,12 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using OrleansMl.Core.Documents;
+using OrleansMl.Core.Training.Configuration;
 
-namespace OrleansMl.Core.Training.Configuration;
+namespace OrleansMl.Core.Tests.Training.Configuration;
 
 /// <summary>The published JSON Schema of training configurations, read off the same description as the parser.</summary>
-public static class TrainingConfigSchema
+internal static class TrainingConfigSchema
 {
     private static readonly JsonSerializerOptions Indented = new()
     {

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using OrleansMl.Core.Documents;
 
-namespace OrleansMl.Core.Documents;
+namespace OrleansMl.Core.Tests.Training.Configuration;
 
 /// <summary>The keys of a document as Markdown tables, read off the same declarations as the reader.</summary>
 internal static class ReferenceTables
